@@ -1,23 +1,18 @@
 package io.sampo.transfer.model;
 
 import io.sampo.shard.model.ReplicaState;
+import java.util.Locale;
 
 /** The shard transfer methods of Qdrant's API. */
 public enum TransferMethod {
-  STREAM_RECORDS("stream_records"),
-  SNAPSHOT("snapshot"),
-  WAL_DELTA("wal_delta"),
-  RESHARDING_STREAM_RECORDS("resharding_stream_records");
-
-  private final String label;
-
-  TransferMethod(String label) {
-    this.label = label;
-  }
+  STREAM_RECORDS,
+  SNAPSHOT,
+  WAL_DELTA,
+  RESHARDING_STREAM_RECORDS;
 
   /** Returns the method's name in the REST API. */
   public String label() {
-    return label;
+    return name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the state of the target replica while data is copied to it. */

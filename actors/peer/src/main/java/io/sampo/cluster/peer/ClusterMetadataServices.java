@@ -22,6 +22,7 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.start.MoveAnnouncer;
 import io.sampo.cluster.control.start.RivalWatch;
+import io.sampo.cluster.control.start.RunningMember;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PatientFileClient;
 import io.sampo.cluster.data.remote.client.PeerFeedClient;
@@ -128,14 +129,18 @@ final class ClusterMetadataServices implements MetadataServices {
     demand =
         RecoveryDemand.start(others.controlCalls(), control::controlPeers, settings.nanoTime());
     placement = new RecoveryAndBalancerWiring(parts, others, control.commands(), status, demand);
-    move = newMoveAnnouncer();
+    var survey = parts.contacts().survey();
+    var member =
+        new RunningMember(
+            group, metadata, parts.lineage(), parts.setup().flags(), survey, settings.scheduler());
+    move = new MoveAnnouncer(member, parts.setup().version(), parts.contacts().joins());
     heartbeats = new HeartbeatLoop(parts, others, control.controlPlane(), status, move);
 
     membership = startMembership();
     startAdmission();
-    parts.contacts().survey().serveRunning(group, metadata, parts.lineage());
+    survey.serveRunning(group, metadata, parts.lineage());
     move.start();
-    startRivalWatch();
+    new RivalWatch(member, this::withdraw, this::requestRestart).schedule();
     superseded = network.whenSuperseded().thenAccept(this::stepAside);
   }
 
@@ -152,27 +157,13 @@ final class ClusterMetadataServices implements MetadataServices {
             settings.nanoTime()));
   }
 
-  private MoveAnnouncer newMoveAnnouncer() {
-    return new MoveAnnouncer(
-        new MoveAnnouncer.Dependencies(
-            group,
-            metadata,
-            parts.lineage(),
-            parts.setup().flags(),
-            parts.setup().version(),
-            parts.contacts().survey(),
-            parts.contacts().joins(),
-            settings.scheduler()));
-  }
-
   private MembershipService startMembership() {
     var planner =
         new MembershipChangePlanner(
             settings.get(ClusterKeys.MAX_VOTERS),
             settings.get(ClusterKeys.SILENCE_LIMIT),
             settings.nanoTime());
-    return MembershipService.start(
-        new MembershipService.Dependencies(group, metadata, planner, others.versions()::store));
+    return new MembershipService(group, metadata, planner, others.versions()::store);
   }
 
   private void startAdmission() {
@@ -187,19 +178,6 @@ final class ClusterMetadataServices implements MetadataServices {
             others::isHeard,
             member -> network.liveRunOf(member.value())),
         parts.executors().joins());
-  }
-
-  private void startRivalWatch() {
-    RivalWatch.start(
-        new RivalWatch.Dependencies(
-            group,
-            metadata,
-            parts.lineage(),
-            parts.setup().uri(),
-            parts.contacts().survey(),
-            settings.scheduler(),
-            this::withdraw,
-            this::requestRestart));
   }
 
   /** Returns true if a peer runs, but refuses this process and so leaves it without a cluster. */
@@ -245,19 +223,16 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote), this::activePeers, others::isHeard, settings.scheduler());
+            new PeerFileClient(remote),
+            shard -> metadata.catalog().state().holders(shard, ReplicaState::isActive).toList(),
+            others::isHeard,
+            settings.scheduler());
     return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
   @Override
   public FeedPeer feedOf(PeerId peer) {
     return new PeerFeedClient(remote, peer);
-  }
-
-  private List<PeerId> activePeers(ReplicaId shard) {
-    return metadata.catalog().state().collection(shard.collection()).stream()
-        .flatMap(entry -> entry.holders(shard.shard(), ReplicaState::isActive))
-        .toList();
   }
 
   @Override
@@ -364,33 +339,32 @@ final class ClusterMetadataServices implements MetadataServices {
                 move::isPending,
                 settings.scheduler()));
     return new DistributedClusterApi(
-        new DistributedClusterApi.Dependencies(
-            parts.self(),
+        parts.self(),
+        group,
+        metadata,
+        commands(),
+        status,
+        readiness,
+        report,
+        placement.balancer(),
+        new PeerRemover(
             group,
+            control.log(),
             metadata,
             commands(),
-            status,
-            readiness,
-            report,
             placement.balancer(),
-            new PeerRemover(
-                group,
-                control.log(),
-                metadata,
-                commands(),
-                placement.balancer(),
-                placement::voters,
-                peers::isRemoved,
-                settings.scheduler()),
-            new TransferProgressTracker(
-                metadata.catalog(),
-                replicas,
-                replicas(),
-                new PeerFileClient(remote),
-                parts.self(),
-                settings.scheduler()),
-            parts.transport()::failures,
-            BackupFoundation::ownsKey));
+            placement::voters,
+            peers::isRemoved,
+            settings.scheduler()),
+        new TransferProgressTracker(
+            metadata.catalog(),
+            replicas,
+            replicas(),
+            new PeerFileClient(remote),
+            parts.self(),
+            settings.scheduler()),
+        parts.transport()::failures,
+        BackupFoundation::ownsKey);
   }
 
   /** Stops taking part in the cluster after this peer was removed. */

@@ -44,7 +44,8 @@ final class ControlPlaneWiring {
             new ControlPlane.Dependencies(
                 () -> parts.setup().controlSystems().apply(parts.network().controlPortGuard()),
                 group,
-                new RaftBackedPekkoMembershipStore(group, parts.metadata(), log),
+                parts.metadata(),
+                log,
                 parts.liveness(),
                 others.view()::mustNotCoordinate,
                 () -> belongsInControlCluster() && others.view().allows(PeerUse.JOIN, parts.self()),

@@ -48,7 +48,7 @@ final class HeartbeatLoop implements AutoCloseable {
     this.controlPlane = controlPlane;
     this.move = move;
     settings = parts.settings();
-    exchange = new HeartbeatExchange(parts.liveness(), others.registered());
+    exchange = new HeartbeatExchange(parts.liveness(), others);
     monitor =
         new HealthMonitor(
             new HealthMonitor.Dependencies(

@@ -1,9 +1,9 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.membership.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.Lineage;
-import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerNetwork;

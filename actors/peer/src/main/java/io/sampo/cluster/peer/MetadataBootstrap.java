@@ -3,18 +3,21 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.JoinClient;
+import io.sampo.cluster.control.membership.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.DisabledRaftGroup;
-import io.sampo.cluster.control.metadata.MetadataRaftGroupFactory;
-import io.sampo.cluster.control.metadata.PeerRaftTransport;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.PeerSurvey;
 import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MicroRaftGroup;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftGroupDependencies;
 import io.sampo.cluster.raft.RaftSettings;
 import io.sampo.cluster.raft.RaftStartMode;
+import io.sampo.cluster.raft.RaftThread;
 import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerClient;
@@ -22,9 +25,11 @@ import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.PeerId;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -144,10 +149,17 @@ final class MetadataBootstrap {
       RaftSettings raft,
       RaftTransport transport,
       ClusterStateHolder metadata) {
+    var dependencies =
+        new RaftGroupDependencies(
+            files::openStore,
+            store -> new MetadataStateMachine(store, metadata),
+            transport,
+            RaftThread.named("sampo-raft"),
+            new Random(membership.member().value()),
+            new SecureRandom()::nextLong,
+            settings.metrics().raft());
     var start = new RaftStartMode.Restored(membership.member(), membership.cluster());
-    var group =
-        MetadataRaftGroupFactory.start(
-            files::openStore, start, raft, transport, metadata, settings.metrics().raft());
+    var group = MicroRaftGroup.start(start, raft, dependencies);
     stops.push(() -> group.stop().toCompletableFuture().join());
     return group;
   }

@@ -43,57 +43,44 @@ public final class NodeMetrics {
     transfers = new TransferMetrics(kamon);
     inference = new InferenceMetrics(kamon);
     controlPlaneRestarts =
-        kamon
-            .counter("sampo_control_plane_restarts_total", "Restarts of this peer's control plane.")
-            .withoutTags();
+        counter("sampo_control_plane_restarts_total", "Restarts of this peer's control plane.");
     differences =
-        kamon
-            .counter(
-                "sampo_replica_differences_total",
-                "Anti-entropy checks in which a remote replica differed from the local one.")
-            .withoutTags();
+        counter(
+            "sampo_replica_differences_total",
+            "Anti-entropy checks in which a remote replica differed from the local one.");
     expiredPoints =
-        kamon
-            .counter(
-                "sampo_expired_points_deleted_total",
-                "Expired points that this peer deleted as the leader of their shards.")
-            .withoutTags();
-    replicasOpen =
-        kamon
-            .gauge("sampo_replicas_open", "Replicas on this peer whose files are open.")
-            .withoutTags();
+        counter(
+            "sampo_expired_points_deleted_total",
+            "Expired points that this peer deleted as the leader of their shards.");
+    replicasOpen = gauge("sampo_replicas_open", "Replicas on this peer whose files are open.");
     replicasClosed =
-        kamon
-            .gauge(
-                "sampo_replicas_closed",
-                "Replicas on this peer that are closed until a request needs them.")
-            .withoutTags();
+        gauge(
+            "sampo_replicas_closed",
+            "Replicas on this peer that are closed until a request needs them.");
     replicaClosings =
-        kamon
-            .counter(
-                "sampo_replica_closings_total",
-                "Replicas that were closed because they were idle, or to make room.")
-            .withoutTags();
-    readsQueued =
-        kamon
-            .gauge("sampo_reads_queued", "Read and search tasks waiting for a thread.")
-            .withoutTags();
-    readsRunning =
-        kamon
-            .gauge("sampo_reads_running", "Threads that are running a read or search.")
-            .withoutTags();
+        counter(
+            "sampo_replica_closings_total",
+            "Replicas that were closed because they were idle, or to make room.");
+    readsQueued = gauge("sampo_reads_queued", "Read and search tasks waiting for a thread.");
+    readsRunning = gauge("sampo_reads_running", "Threads that are running a read or search.");
     readsRejected =
-        kamon
-            .counter(
-                "sampo_reads_rejected_total",
-                "Reads of a shard that could not start in time, or found the queue full.")
-            .withoutTags();
+        counter(
+            "sampo_reads_rejected_total",
+            "Reads of a shard that could not start in time, or found the queue full.");
     readWaits =
         kamon
             .timer(
                 "sampo_read_wait_seconds",
                 "Time for which a read of a shard was queued, or paused for other tenants.")
             .withoutTags();
+  }
+
+  private Counter counter(String name, String description) {
+    return kamon.counter(name, description).withoutTags();
+  }
+
+  private Gauge gauge(String name, String description) {
+    return kamon.gauge(name, description).withoutTags();
   }
 
   JournalMetrics journal() {

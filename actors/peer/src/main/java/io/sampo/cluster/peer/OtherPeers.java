@@ -2,13 +2,18 @@ package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RegisteredAddresses;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -16,23 +21,23 @@ import java.util.function.BooleanSupplier;
  * Knows the other peers' addresses, protocol versions and health, and has the clients that call
  * them.
  */
-final class OtherPeers {
+final class OtherPeers implements HeartbeatExchange.Peers {
+  private final PeerId self;
+  private final ClusterStateHolder metadata;
   private final PeerNetwork network;
   private final ClusterProtocolVersionCheck versions;
-  private final RegisteredPeers registered;
   private final HeartbeatMembershipView view;
   private final PeerDirectory directory;
   private final PeerClient controlCalls;
 
   /** {@code isRemoved} returns true once this peer has stopped taking part in the cluster. */
   OtherPeers(MemberParts parts, BooleanSupplier isRemoved) {
-    var self = parts.self();
-    var metadata = parts.metadata();
+    self = parts.self();
+    metadata = parts.metadata();
     var settings = parts.settings();
     network = parts.network();
     versions = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
     network.follow(new RegisteredAddresses(metadata));
-    registered = new RegisteredPeers(self, metadata, network);
     view =
         new HeartbeatMembershipView(
             self,
@@ -58,10 +63,6 @@ final class OtherPeers {
     return versions;
   }
 
-  RegisteredPeers registered() {
-    return registered;
-  }
-
   HeartbeatMembershipView view() {
     return view;
   }
@@ -81,6 +82,26 @@ final class OtherPeers {
 
   /** Returns true if the cluster is so large that its voters relay for the other peers. */
   boolean isRelayed() {
-    return HeartbeatExchange.isRelayed(registered.count());
+    return HeartbeatExchange.isRelayed(metadata.state().peers().known().size());
+  }
+
+  @Override
+  public PeerId self() {
+    return self;
+  }
+
+  @Override
+  public List<MemberId> others() {
+    return metadata.state().peers().otherMembers(self);
+  }
+
+  @Override
+  public Optional<Integer> protocolOf(MemberId member) {
+    return network.announcedProtocol(member.value());
+  }
+
+  @Override
+  public void send(MemberId to, byte[] message) {
+    network.tell(to.value(), PeerRpcService.HEARTBEAT, message);
   }
 }

@@ -4,7 +4,6 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorClient;
-import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.LocalSupervisors;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
@@ -34,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
@@ -81,7 +79,7 @@ record StandaloneMetadataServices(
                 settings.maxCollections()),
             "coordinator",
             Props.empty());
-    CoordinatorClient locator = new LocalCoordinator(system, coordinator);
+    CoordinatorClient locator = (request, limit) -> request.ask(coordinator, system, limit);
     return new StandaloneMetadataServices(
         lineage,
         group,
@@ -172,14 +170,5 @@ record StandaloneMetadataServices(
   @Override
   public CompletionStage<Void> stop() {
     return group.stop();
-  }
-
-  /** A client for a coordinator that runs in the local actor system. */
-  private record LocalCoordinator(ActorSystem<?> system, ActorRef<Coordinator.Command> coordinator)
-      implements CoordinatorClient {
-    @Override
-    public CompletionStage<Coordinator.Response> ask(CoordinatorRequest request, Duration limit) {
-      return request.ask(coordinator, system, limit);
-    }
   }
 }

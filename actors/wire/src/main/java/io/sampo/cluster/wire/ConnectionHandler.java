@@ -12,7 +12,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.sampo.storage.io.CpuQuota;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,22 +45,16 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   private static final int MAX_HANDSHAKE_FRAMES = 4;
   private static final Duration HANDSHAKE_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(5));
 
-  interface Listener {
-    /**
-     * Delivers a complete incoming message. {@code last} is its final frame, which supplies the
-     * header, and {@code body} is the reassembled content.
-     */
-    void received(
-        Frame last, ByteBuffer body, PeerAddress sender, boolean isMember, ConnectionHandler from);
-  }
-
   /**
    * The dependencies that all connections share.
    *
    * @param maxBytes the limit of the send queue, and also of incomplete incoming messages
    */
   record Dependencies(
-      Listener listener, PeerAuthenticationPolicy auth, IdentityCheck identity, long maxBytes) {}
+      InboundDispatcher dispatcher,
+      PeerAuthenticationPolicy auth,
+      IdentityCheck identity,
+      long maxBytes) {}
 
   /**
    * Whom an outgoing connection is meant to reach.
@@ -85,7 +78,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     void onSilenced();
   }
 
-  private final Listener listener;
+  private final InboundDispatcher dispatcher;
   private final Channel channel;
   private final @Nullable Target target;
   private final MessageAssembler assembly;
@@ -116,7 +109,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
    */
   ConnectionHandler(Dependencies dependencies, Channel channel, @Nullable Target target) {
     super(Frame.class);
-    this.listener = dependencies.listener();
+    this.dispatcher = dependencies.dispatcher();
     this.auth = dependencies.auth();
     this.identity = dependencies.identity();
     this.channel = channel;
@@ -330,7 +323,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     } else if (standing == null) {
       throw new IllegalArgumentException("a message before the identity check");
     } else {
-      assembly.add(frame).ifPresent(body -> listener.received(frame, body, sender, isMember, this));
+      assembly
+          .add(frame)
+          .ifPresent(body -> dispatcher.received(frame, body, sender, isMember, this));
     }
   }
 

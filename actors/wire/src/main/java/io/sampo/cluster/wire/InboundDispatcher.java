@@ -10,10 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Dispatches incoming messages to services and responses to callers, on the event loops. */
-record InboundDispatcher(ServiceRegistry services, PendingRequests pending, IdentityCheck identity)
-    implements ConnectionHandler.Listener {
-  @Override
-  public void received(
+record InboundDispatcher(
+    ServiceRegistry services, PendingRequests pending, IdentityCheck identity) {
+
+  /**
+   * Takes a complete incoming message. Its final {@code frame} supplies the header, and {@code
+   * body} is the reassembled content.
+   */
+  void received(
       Frame frame, ByteBuffer body, PeerAddress sender, boolean isMember, ConnectionHandler from) {
     switch (frame.kind()) {
       case MESSAGE -> respond(frame, body, sender, isMember);
@@ -35,7 +39,7 @@ record InboundDispatcher(ServiceRegistry services, PendingRequests pending, Iden
       Frame frame, ByteBuffer body, PeerAddress sender, boolean isMember) {
     var service = PeerRpcService.of(frame.service());
     if (isMember || service.filter(PeerRpcService::isOpenToStrangers).isPresent()) {
-      return services.respond(service, sender, Frame.array(body));
+      return service.map(known -> services.respond(known, Frame.array(body)));
     }
     identity.warn(
         "Ignored messages from %s, which has not shown that it is a member of this cluster"

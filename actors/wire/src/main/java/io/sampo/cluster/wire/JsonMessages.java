@@ -8,8 +8,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,19 +23,11 @@ final class JsonMessages {
   private JsonMessages() {}
 
   static byte[] write(Object message) {
-    try {
-      return JsonMappers.peers().writeValueAsBytes(message);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JsonMappers.bytes(JsonMappers.peers().writer(), message);
   }
 
   static <T> T read(byte[] body, Class<T> type) {
-    try {
-      return JsonMappers.peers().readValue(body, type);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JsonMappers.read(JsonMappers.peers(), body, type, "a peer's message");
   }
 
   static String nameOf(byte[] request) {

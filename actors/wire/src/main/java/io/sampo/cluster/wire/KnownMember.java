@@ -73,6 +73,10 @@ final class KnownMember {
     this.redirect = redirect;
   }
 
+  long id() {
+    return id;
+  }
+
   /**
    * Judges the run at the other end of a connection. A new run takes over the member's address, and
    * ends the connections of its predecessor.

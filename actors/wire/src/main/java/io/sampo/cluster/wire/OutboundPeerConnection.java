@@ -5,10 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,32 +35,18 @@ final class OutboundPeerConnection {
   /**
    * The dependencies that all outgoing peer connections share.
    *
-   * @param maxBytes the size limit of the send queue
-   * @param connects runs connection attempts, which may block on DNS
+   * @param lost called with the correlation id and the error for each request that fails because of
+   *     the connection
    */
   record Dependencies(
-      PeerSocketManager sockets, long maxBytes, Executor connects, LongSupplier nanoTime) {}
+      PeerSocketManager sockets,
+      ConnectionHandler.Dependencies handlers,
+      LongSupplier nanoTime,
+      BiConsumer<Long, PeerRequestException> lost) {}
 
-  /** Finds the peer that the connections are for. */
-  interface Route {
-    /** Returns the address for the next attempt, if any is known. */
-    Optional<PeerAddress> address();
-
-    ConnectionHandler begin(Channel channel, PeerAddress address);
-
-    /** Reports an attempt that has ended before it could carry a message. */
-    default void skip(PeerAddress address) {}
-
-    /** Reports why the peer could not be reached. */
-    default void onFailure(ConnectFailure attempt) {}
-
-    /** Reports that a connection works, although it had seemed not to. */
-    default void onReached() {}
-  }
-
-  private final Route route;
+  private final KnownMember member;
+  private final int minProtocol;
   private final Dependencies dependencies;
-  private final BiConsumer<Long, PeerRequestException> lost;
   private @Nullable Connection current;
   private long usedNanos;
   private long rejectedNanos;
@@ -73,14 +57,13 @@ final class OutboundPeerConnection {
   /**
    * Creates the object; the connection is opened on first use.
    *
-   * @param lost called with the correlation id and the error for each request that fails because of
-   *     the connection
+   * @param member gives the addresses, and is told what the attempts show
+   * @param minProtocol the connection is refused if the other end has an earlier version
    */
-  OutboundPeerConnection(
-      Route route, Dependencies dependencies, BiConsumer<Long, PeerRequestException> lost) {
-    this.route = route;
+  OutboundPeerConnection(KnownMember member, int minProtocol, Dependencies dependencies) {
+    this.member = member;
+    this.minProtocol = minProtocol;
     this.dependencies = dependencies;
-    this.lost = lost;
   }
 
   /** One connection, from the attempt to connect until it closes. */
@@ -108,7 +91,8 @@ final class OutboundPeerConnection {
   void send(List<Frame> frames, List<Long> responses) {
     var error = accept(frames, responses);
     if (error != null) {
-      responses.forEach(number -> lost.accept(number, PeerRequestException.notSent(error)));
+      responses.forEach(
+          number -> dependencies.lost().accept(number, PeerRequestException.notSent(error)));
     }
   }
 
@@ -124,7 +108,7 @@ final class OutboundPeerConnection {
       connection.awaited.addAll(responses);
       handler = connection.handler;
       if (handler == null) {
-        return connection.keep(frames, dependencies.maxBytes()) ? null : QUEUE_FULL;
+        return connection.keep(frames, dependencies.handlers().maxBytes()) ? null : QUEUE_FULL;
       }
     }
     // Outside the lock, because this may write to the socket.
@@ -188,26 +172,24 @@ final class OutboundPeerConnection {
     if (closed || (rejected && now - rejectedNanos < RECONNECT_BACKOFF.toNanos())) {
       return null;
     }
-    var to = route.address().orElse(null);
+    var to = member.address().orElse(null);
     if (to == null) {
       return null;
     }
     var connection = new Connection(to, now);
     current = connection;
-    dependencies
-        .connects()
-        .execute(() ->
-            dependencies
-                .sockets()
-                .connect(
-                    to,
-                    channel -> started(connection, channel),
-                    error -> ended(connection, error)));
+    // The lookup of the name may block.
+    Thread.startVirtualThread(() ->
+        dependencies
+            .sockets()
+            .connect(
+                to, channel -> started(connection, channel), error -> ended(connection, error)));
     return connection;
   }
 
   private synchronized ConnectionHandler started(Connection connection, Channel channel) {
-    var handler = route.begin(channel, connection.to);
+    var target = new ConnectionHandler.Target(member.id(), connection.to, minProtocol);
+    var handler = new ConnectionHandler(dependencies.handlers(), channel, target);
     if (current != connection) {
       channel.eventLoop().execute(handler::close); // it was abandoned during the name's lookup
       return handler;
@@ -236,19 +218,17 @@ final class OutboundPeerConnection {
     public void onDoubt(boolean isSilent) {
       long startNanos = dependencies.nanoTime().getAsLong();
       if (isSilent || isInUse(startNanos)) {
-        dependencies
-            .connects()
-            .execute(() ->
-                dependencies
-                    .sockets()
-                    .tryPort(address)
-                    .ifPresent(error -> route.onFailure(attempt(address, error, startNanos))));
+        Thread.startVirtualThread(() ->
+            dependencies
+                .sockets()
+                .tryPort(address)
+                .ifPresent(error -> member.onFailure(attempt(address, error, startNanos))));
       }
     }
 
     @Override
     public void onResponse() {
-      route.onReached();
+      member.onReached(dependencies.nanoTime().getAsLong());
     }
 
     /** Behind a proxy the port stays open, and the next attempt would take as long to fail. */
@@ -256,7 +236,7 @@ final class OutboundPeerConnection {
     public void onSilenced() {
       var error = new ConnectError(ConnectError.Kind.CLOSED, address + ": no response");
       long sinceNanos = dependencies.nanoTime().getAsLong() - PeerSocketManager.SILENCE.toNanos();
-      route.onFailure(attempt(address, error, sinceNanos));
+      member.onFailure(attempt(address, error, sinceNanos));
     }
   }
 
@@ -278,7 +258,7 @@ final class OutboundPeerConnection {
       message = error.reason();
       if (current == connection) {
         if (!opened) {
-          route.onFailure(attempt(connection.to, error, connection.startNanos));
+          member.onFailure(attempt(connection.to, error, connection.startNanos));
         }
         current = null;
         lastError = message;
@@ -286,13 +266,15 @@ final class OutboundPeerConnection {
         rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
       }
       if (!opened) {
-        route.skip(connection.to);
+        member.skip(connection.to);
       }
     }
     for (long number : connection.awaited) {
-      lost.accept(
-          number,
-          opened ? new PeerRequestException(message) : PeerRequestException.notSent(message));
+      dependencies
+          .lost()
+          .accept(
+              number,
+              opened ? new PeerRequestException(message) : PeerRequestException.notSent(message));
     }
   }
 

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -45,8 +44,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final ServiceRegistry services = new ServiceRegistry();
   private final FailureDetector failureDetector;
   private final Map<Destination, OutboundPeerConnection> links = new ConcurrentHashMap<>();
-  private final AddressConnections byAddress =
-      new AddressConnections(target -> newLink(new StrangerRoute(target)));
+  private final AddressConnections byAddress = new AddressConnections(this::newStrangerLink);
   private final PendingRequests pending = new PendingRequests();
   private final Map<Long, ByteBuffer> places = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -185,15 +183,10 @@ public final class PeerNetwork implements AutoCloseable {
    * must not block.
    */
   public void onMessage(PeerRpcService service, Consumer<byte[]> receiver) {
-    onMessage(service, (_, body) -> receiver.accept(body));
-  }
-
-  /** Registers a receiver of one-way messages that also gets the sender's address. */
-  public void onMessage(PeerRpcService service, BiConsumer<PeerAddress, byte[]> receiver) {
     services.serve(
         service,
-        (from, body) -> {
-          receiver.accept(from, body);
+        body -> {
+          receiver.accept(body);
           return Responses.once(CompletableFuture.completedFuture(new byte[0]));
         });
   }
@@ -201,13 +194,13 @@ public final class PeerNetwork implements AutoCloseable {
   /** Registers the handler of a service's requests. It must not block. */
   public void onRequest(
       PeerRpcService service, Function<byte[], CompletionStage<byte[]>> response) {
-    services.serve(service, (_, body) -> Responses.once(response.apply(body)));
+    services.serve(service, body -> Responses.once(response.apply(body)));
   }
 
   /** Registers a handler whose responses are slices of mapped files, sent without a copy. */
   public void onFileRequest(
       PeerRpcService service, Function<byte[], CompletionStage<ByteBuffer>> response) {
-    services.serve(service, (_, body) -> new Responses(response.apply(body), Optional.empty()));
+    services.serve(service, body -> new Responses(response.apply(body), Optional.empty()));
   }
 
   /**
@@ -216,7 +209,7 @@ public final class PeerNetwork implements AutoCloseable {
    */
   public void onTwoPhaseRequest(
       PeerRpcService service, Function<byte[], InterimAndFinalResponse> responses) {
-    services.serve(service, (_, body) -> Responses.twice(responses.apply(body)));
+    services.serve(service, body -> Responses.twice(responses.apply(body)));
   }
 
   /**
@@ -247,7 +240,7 @@ public final class PeerNetwork implements AutoCloseable {
   /** Sends a one-way message, which may be lost. */
   public void tell(long to, PeerRpcService service, byte[] body) {
     if (isSelf(to)) {
-      Thread.startVirtualThread(() -> services.respond(Optional.of(service), self, body));
+      Thread.startVirtualThread(() -> services.respond(service, body));
       return;
     }
     link(to, service.lane())
@@ -371,13 +364,11 @@ public final class PeerNetwork implements AutoCloseable {
     var last = new CompletableFuture<byte[]>();
     CoarseTimeoutScheduler.limit(first, limit);
     CoarseTimeoutScheduler.limit(last, limit);
-    Thread.startVirtualThread(() ->
-        services
-            .respond(Optional.of(service), self, body)
-            .ifPresent(responses -> {
-              pass(responses.first(), first);
-              responses.last().ifPresent(stage -> pass(stage, last));
-            }));
+    Thread.startVirtualThread(() -> {
+      var responses = services.respond(service, body);
+      pass(responses.first(), first);
+      responses.last().ifPresent(stage -> pass(stage, last));
+    });
     return new InterimAndFinalResponse(first, last);
   }
 
@@ -424,67 +415,23 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private OutboundPeerConnection link(long to, PeerRpcService.Lane lane) {
-    return links.computeIfAbsent(new Destination(to, lane), _ -> newLink(new MemberRoute(to)));
+    return links.computeIfAbsent(
+        new Destination(to, lane),
+        _ -> newLink(identity.member(to), PeerProtocolVersions.MIN_SUPPORTED));
   }
 
-  private OutboundPeerConnection newLink(OutboundPeerConnection.Route route) {
+  /** A stranger has a single address, and what is learned about it ends with the connection. */
+  private OutboundPeerConnection newStrangerLink(Target target) {
+    var stranger =
+        new KnownMember(Hello.NOBODY, silenceLimit, () -> Optional.of(target.address()), _ -> {});
+    return newLink(stranger, target.minProtocol());
+  }
+
+  private OutboundPeerConnection newLink(KnownMember member, int minProtocol) {
     return new OutboundPeerConnection(
-        route,
-        new OutboundPeerConnection.Dependencies(
-            sockets, MAX_PENDING_BYTES, Thread::startVirtualThread, nanoTime),
-        pending::fail);
-  }
-
-  private final class MemberRoute implements OutboundPeerConnection.Route {
-    private final long member;
-
-    MemberRoute(long member) {
-      this.member = member;
-    }
-
-    @Override
-    public Optional<PeerAddress> address() {
-      return addressOf(member);
-    }
-
-    @Override
-    public ConnectionHandler begin(Channel channel, PeerAddress address) {
-      var target = new Target(member, address, PeerProtocolVersions.MIN_SUPPORTED);
-      return new ConnectionHandler(handlers, channel, target);
-    }
-
-    @Override
-    public void skip(PeerAddress address) {
-      identity.member(member).skip(address);
-    }
-
-    @Override
-    public void onFailure(ConnectFailure attempt) {
-      identity.member(member).onFailure(attempt);
-    }
-
-    @Override
-    public void onReached() {
-      identity.member(member).onReached(nanoTime.getAsLong());
-    }
-  }
-
-  private final class StrangerRoute implements OutboundPeerConnection.Route {
-    private final Target target;
-
-    StrangerRoute(Target target) {
-      this.target = target;
-    }
-
-    @Override
-    public Optional<PeerAddress> address() {
-      return Optional.of(target.address());
-    }
-
-    @Override
-    public ConnectionHandler begin(Channel channel, PeerAddress address) {
-      return new ConnectionHandler(handlers, channel, target);
-    }
+        member,
+        minProtocol,
+        new OutboundPeerConnection.Dependencies(sockets, handlers, nanoTime, pending::fail));
   }
 
   /** Passes what the identity check learns to the failure detector and the connections. */

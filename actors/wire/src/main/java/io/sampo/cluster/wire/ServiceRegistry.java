@@ -2,25 +2,21 @@ package io.sampo.cluster.wire;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The registry of this peer's handlers, one per {@link PeerRpcService}. Thread-safe. */
 final class ServiceRegistry {
   /** The limit on requests that wait for this peer to finish starting. */
   private static final int MAX_STARTUP_REQUESTS = 256;
 
-  private final Map<PeerRpcService, Server> servers = new ConcurrentHashMap<>();
+  private final Map<PeerRpcService, Function<byte[], Responses>> servers =
+      new ConcurrentHashMap<>();
   private final StartupRequestQueue early =
       new StartupRequestQueue(MAX_STARTUP_REQUESTS, PeerNetwork.MAX_MESSAGE_BYTES);
-
-  @FunctionalInterface
-  interface Server {
-    Responses serve(PeerAddress from, byte[] body);
-  }
 
   /** The response to a request, and the second response if the service sends two. */
   record Responses(CompletionStage<ByteBuffer> first, Optional<CompletionStage<ByteBuffer>> last) {
@@ -35,17 +31,22 @@ final class ServiceRegistry {
     }
   }
 
-  void serve(PeerRpcService service, Server server) {
+  void serve(PeerRpcService service, Function<byte[], Responses> server) {
     servers.put(service, server);
     early.begin(service);
   }
 
-  /** Passes a request or message to its handler; returns empty for an unknown service. */
-  Optional<Responses> respond(Optional<PeerRpcService> asked, PeerAddress from, byte[] body) {
-    return asked.map(service -> {
-      var known = servers.get(service);
-      return known == null ? respondUnregistered(service, from, body) : respond(known, from, body);
-    });
+  /**
+   * Passes a request or message to its handler. An exception becomes an error response, so the
+   * connection survives.
+   */
+  Responses respond(PeerRpcService service, byte[] body) {
+    var server = servers.get(service);
+    try {
+      return server == null ? respondUnregistered(service, body) : server.apply(body);
+    } catch (RuntimeException e) {
+      return Responses.once(CompletableFuture.failedFuture(e));
+    }
   }
 
   /**
@@ -53,14 +54,11 @@ final class ServiceRegistry {
    * registration, because an error would make the caller treat the replica as failed. Other
    * requests fail immediately, and their callers usually retry.
    */
-  private Responses respondUnregistered(PeerRpcService asked, PeerAddress from, byte[] body) {
+  private Responses respondUnregistered(PeerRpcService asked, byte[] body) {
     if (!asked.isWatched()) {
-      return Responses.once(CompletableFuture.failedFuture(notServed(asked)));
+      throw notServed(asked);
     }
-    var responses =
-        early
-            .await(asked, body.length)
-            .thenApply(_ -> respond(Objects.requireNonNull(servers.get(asked)), from, body));
+    var responses = early.await(asked, body.length).thenApply(_ -> respond(asked, body));
     return new Responses(
         responses.thenCompose(Responses::first),
         asked.isTwoPhase()
@@ -70,14 +68,5 @@ final class ServiceRegistry {
 
   static IllegalStateException notServed(PeerRpcService service) {
     return new IllegalStateException(service + " is not served yet");
-  }
-
-  /** Calls a handler. An exception becomes an error response, so the connection survives. */
-  private static Responses respond(Server service, PeerAddress from, byte[] body) {
-    try {
-      return service.serve(from, body);
-    } catch (RuntimeException e) {
-      return Responses.once(CompletableFuture.failedFuture(e));
-    }
   }
 }

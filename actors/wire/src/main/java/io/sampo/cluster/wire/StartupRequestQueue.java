@@ -35,8 +35,7 @@ final class StartupRequestQueue {
    */
   CompletionStage<Void> await(PeerRpcService service, int size) {
     if (!room(size)) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException(service + " is not served yet"));
+      return CompletableFuture.failedFuture(ServiceRegistry.notServed(service));
     }
     return of(service).whenComplete((_, _) -> left(size));
   }

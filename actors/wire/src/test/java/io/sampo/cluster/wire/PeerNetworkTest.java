@@ -422,16 +422,6 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aReceiverCanReplyToTheSender() throws Exception {
-    var senders = new ArrayBlockingQueue<PeerAddress>(1);
-    other.network().onMessage(PeerRpcService.HEARTBEAT, (from, _) -> senders.add(from));
-
-    one.network().tell(OTHER, PeerRpcService.HEARTBEAT, new byte[1]);
-
-    assertThat(senders.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(one.address());
-  }
-
-  @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     assertThat(one.network().announcedProtocol(OTHER)).isEmpty();

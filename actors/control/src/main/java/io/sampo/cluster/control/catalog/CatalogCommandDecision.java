@@ -24,8 +24,9 @@ public record CatalogCommandDecision(
     return new CatalogChange(command, events, new CommandOutcome(result, rejection.orElse(null)));
   }
 
-  static CatalogCommandDecision accept(boolean result, CatalogEvent... events) {
-    return new CatalogCommandDecision(List.of(events), result, Optional.empty());
+  /** Returns the same outcome with other events. */
+  public CatalogCommandDecision with(List<CatalogEvent> changed) {
+    return new CatalogCommandDecision(changed, result, rejection);
   }
 
   public static CatalogCommandDecision reject(Rejection rejection) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +128,11 @@ public record CatalogState(
     return deletions;
   }
 
+  /** Returns the metadata keys that start with a prefix. */
+  public SortedMap<String, String> keysBelow(String prefix) {
+    return keys.subMap(prefix, prefix + Character.MAX_VALUE);
+  }
+
   /** Returns the catalog that these events would leave. */
   public CatalogState after(List<CatalogEvent> events) {
     var state = this;
@@ -203,16 +211,23 @@ public record CatalogState(
         .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
   }
 
+  /** Returns a shard's collection, unless either is gone. */
+  public Optional<CollectionEntry> collectionWith(ReplicaId shard) {
+    return collection(shard.collection()).filter(entry -> entry.hasShard(shard.shard()));
+  }
+
   public boolean hasShard(ReplicaId shard) {
-    return collection(shard.collection())
-        .filter(entry -> entry.hasShard(shard.shard()))
-        .isPresent();
+    return collectionWith(shard).isPresent();
+  }
+
+  /** As {@link CollectionEntry#holders}; none if the collection is gone. */
+  public Stream<PeerId> holders(ReplicaId shard, Predicate<ReplicaState> states) {
+    return collectionWith(shard).stream().flatMap(entry -> entry.holders(shard.shard(), states));
   }
 
   /** Returns a shard's collection, or throws a {@link RejectedException} if either is gone. */
   public CollectionEntry require(ReplicaId shard) {
-    return collection(shard.collection())
-        .filter(entry -> entry.hasShard(shard.shard()))
+    return collectionWith(shard)
         .orElseThrow(() ->
             new RejectedException(
                 new Rejection.NotFound("Shard %s does not exist".formatted(shard.shard()))));

@@ -1,5 +1,8 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+import static io.sampo.cluster.control.catalog.CatalogDraft.check;
+
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.validation.VectorNameValidator;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortTransfer;
@@ -41,15 +44,13 @@ import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.VectorVersions;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -83,213 +84,189 @@ public final class CatalogStateMachine {
 
   private static CatalogCommandDecision follow(
       CatalogState state, CatalogCommand command, long maxCollections) {
-    long next = state.index() + 1;
-    return switch (command) {
-      case CreateCollection create -> create(state, create, maxCollections);
+    var draft = new CatalogDraft(state);
+    try {
+      draft(draft, command, maxCollections);
+      return draft.accept();
+    } catch (RejectedException e) {
+      var rejected = CatalogCommandDecision.reject(e.rejection());
+      // The alias actions before the failed one stay applied.
+      return command instanceof ChangeAliases ? rejected.with(draft.events()) : rejected;
+    }
+  }
+
+  private static void draft(CatalogDraft draft, CatalogCommand command, long maxCollections) {
+    var state = draft.state();
+    switch (command) {
+      case CreateCollection create ->
+          draft.add(new CollectionCreated(draft.next(), newEntry(state, create, maxCollections)));
       case UpdateCollection(var name, var diff) ->
-          reconfigure(state, name, entry -> ConfigChangeResult.merge(entry.config(), diff));
-      case DeleteCollection(var name, var keptFrom) when state.collections().containsKey(name) -> {
-        var events = UndoRules.keep(state, entry(state, name), null, keptFrom);
-        events.add(new CollectionDeleted(TransferRules.next(state, events), name));
-        yield new CatalogCommandDecision(events, true, Optional.empty());
+          reconfigure(draft, name, entry -> ConfigChanges.merge(entry.config(), diff));
+      case DeleteCollection delete -> delete(draft, delete);
+      case CatalogCommand.RestoreDeleted start -> UndoRules.start(draft, start, maxCollections);
+      case CatalogCommand.PurgeDeleted(var ids) -> UndoRules.purge(draft, ids);
+      case ChangeAliases(var actions) -> draft.addAll(actions, CatalogStateMachine::changeAlias);
+      case CreateIndex(var name, var field, var schema) -> {
+        var entry = state.require(name);
+        if (!schema.equals(entry.indexes().get(field.text()))) {
+          draft.add(new IndexCreated(draft.next(), entry.name(), field.text(), schema));
+        }
       }
-      case DeleteCollection _ -> CatalogCommandDecision.accept(false);
-      case CatalogCommand.RestoreDeleted start ->
-          UndoRules.start(state, start, creation -> follow(state, creation, maxCollections));
-      case CatalogCommand.PurgeDeleted(var ids) -> UndoRules.purge(state, ids);
-      case ChangeAliases change -> aliases(state, change);
-      case CreateIndex(var name, var field, var schema) ->
-          state
-              .resolve(name)
-              .map(entry ->
-                  schema.equals(entry.indexes().get(field.text()))
-                      ? CatalogCommandDecision.accept(false)
-                      : CatalogCommandDecision.accept(
-                          true, new IndexCreated(next, entry.name(), field.text(), schema)))
-              .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
-      case DropIndex(var name, var field) ->
-          state
-              .resolve(name)
-              .map(entry ->
-                  entry.indexes().containsKey(field.text())
-                      ? CatalogCommandDecision.accept(
-                          true, new IndexDropped(next, entry.name(), field.text()))
-                      : CatalogCommandDecision.accept(false))
-              .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
+      case DropIndex(var name, var field) -> {
+        var entry = state.require(name);
+        if (entry.indexes().containsKey(field.text())) {
+          draft.add(new IndexDropped(draft.next(), entry.name(), field.text()));
+        }
+      }
       case CreateVector(var name, var vectorName, var vector) ->
           reconfigure(
-              state,
-              name,
-              entry -> ConfigChangeResult.addVector(entry.config(), vectorName, vector));
+              draft, name, entry -> ConfigChanges.addVector(entry.config(), vectorName, vector));
       case DropVector(var name, var vectorName) ->
-          reconfigure(state, name, entry -> RestoreRules.dropVector(entry, vectorName));
-      case CreateShardKey create -> ShardKeyRules.create(state, create);
-      case DropShardKey drop -> ShardKeyRules.drop(state, drop);
-      case SetReplicaStates set -> ReplicaCommandRules.setStates(state, set);
-      case DeclareDead dead -> ReplicaCommandRules.declareDead(state, dead);
-      case CatalogCommand.ClaimLeadership claim -> ReplicaCommandRules.elect(state, claim);
-      case StartTransfer start -> TransferRules.start(state, start);
-      case RecoverReplica recover -> TransferRules.recover(state, recover);
-      case CatalogCommand.CopyPoints copy -> TransferRules.copyPoints(state, copy);
-      case OpenTransfer open -> TransferRules.open(state, open);
-      case FinishTransfer finish -> TransferRules.finish(state, finish);
-      case AbortTransfer abort -> TransferRules.abort(state, abort);
-      case ReplaceTransfer replace -> TransferRules.replace(state, replace);
-      case CatalogCommand.StartResharding start -> ReshardingRules.start(state, start);
-      case CatalogCommand.AdvanceResharding advance -> ReshardingRules.advance(state, advance);
-      case CatalogCommand.EndResharding end -> ReshardingRules.end(state, end);
-      case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
-      case CatalogCommand.StartRestore start ->
-          RestoreRules.start(state, start, creation -> follow(state, creation, maxCollections));
-      case CatalogCommand.StartFork start ->
-          ForkRules.start(state, start, creation -> follow(state, creation, maxCollections));
-      case CatalogCommand.AdvanceRestore advance -> RestoreRules.advance(state, advance);
-      case CatalogCommand.AbortRestore abort -> RestoreRules.abort(state, abort);
-      case CatalogCommand.ReviveShard revive -> ReplicaCommandRules.revive(state, revive);
-      case DropReplica drop -> ReplicaCommandRules.drop(state, drop);
-      case CatalogCommand.Batch batch ->
-          BatchRules.decide(state, batch, (now, one) -> follow(now, one, maxCollections));
+          reconfigure(draft, name, entry -> RestoreRules.dropVector(entry, vectorName));
+      case CreateShardKey create -> ShardKeyRules.create(draft, create);
+      case DropShardKey drop -> ShardKeyRules.drop(draft, drop);
+      case SetReplicaStates set -> ReplicaCommandRules.setStates(draft, set);
+      case DeclareDead dead -> ReplicaCommandRules.declareDead(draft, dead);
+      case CatalogCommand.ClaimLeadership claim -> ReplicaCommandRules.elect(draft, claim);
+      case StartTransfer start -> TransferRules.start(draft, start);
+      case RecoverReplica recover -> TransferRules.recover(draft, recover);
+      case CatalogCommand.CopyPoints copy -> TransferRules.copyPoints(draft, copy);
+      case OpenTransfer open -> TransferRules.open(draft, open);
+      case FinishTransfer finish -> TransferRules.finish(draft, finish);
+      case AbortTransfer abort -> TransferRules.abort(draft, abort);
+      case ReplaceTransfer replace -> TransferRules.replace(draft, replace);
+      case CatalogCommand.StartResharding start -> ReshardingRules.start(draft, start);
+      case CatalogCommand.AdvanceResharding advance -> ReshardingRules.advance(draft, advance);
+      case CatalogCommand.EndResharding end -> ReshardingRules.end(draft, end);
+      case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(draft, abort);
+      case CatalogCommand.StartRestore start -> RestoreRules.start(draft, start, maxCollections);
+      case CatalogCommand.StartFork start -> ForkRules.start(draft, start, maxCollections);
+      case CatalogCommand.AdvanceRestore advance -> RestoreRules.advance(draft, advance);
+      case CatalogCommand.AbortRestore abort -> RestoreRules.abort(draft, abort);
+      case CatalogCommand.ReviveShard revive -> ReplicaCommandRules.revive(draft, revive);
+      case DropReplica drop -> ReplicaCommandRules.drop(draft, drop);
+      case CatalogCommand.Batch(var commands) ->
+          draft.addAll(
+              commands, (step, one) -> draft(step, checkBatched(step, one), maxCollections));
       case CatalogCommand.ChangeStandby change ->
-          StandbyRules.decide(state, change, (now, one) -> follow(now, one, maxCollections));
-      case CatalogCommand.MirrorConfig mirror -> StandbyRules.mirror(state, mirror);
-      case RemovePeer(_, _, var key) when key != null && !state.keys().containsKey(key) ->
-          CatalogCommandDecision.accept(false);
-      case RemovePeer(var peer, var force, _) -> removePeer(state, peer, force);
-      case CatalogCommand.ReplacePeer replace -> ReplacementRules.decide(state, replace);
-      case SetKey(var key, var json) when json != null ->
-          CatalogCommandDecision.accept(true, new KeySet(next, key, json));
-      case SetKey(var key, _) when state.keys().containsKey(key) ->
-          CatalogCommandDecision.accept(true, new KeyRemoved(next, key));
-      case SetKey _ -> CatalogCommandDecision.accept(true);
-    };
+          StandbyRules.change(draft, change, (step, one) -> draft(step, one, maxCollections));
+      case CatalogCommand.MirrorConfig mirror -> StandbyRules.mirror(draft, mirror);
+      case RemovePeer remove -> removePeer(draft, remove);
+      case CatalogCommand.ReplacePeer replace -> ReplacementRules.replace(draft, replace);
+      case SetKey(var key, var json) when json != null || state.keys().containsKey(key) ->
+          draft.setKey(key, json);
+      case SetKey _ -> draft.confirm();
+    }
   }
 
-  private static CatalogCommandDecision removePeer(CatalogState state, PeerId peer, boolean force) {
-    boolean holds = state.hostingPeers().contains(peer.value());
-    if (holds && !force) {
-      return CatalogCommandDecision.reject(
-          new Rejection.BadRequest("Cannot remove peer " + peer + " as there are shards on it"));
+  /** {@link ReshardingReplicaStateRules} aligns the replicas of only one collection per change. */
+  private static CatalogCommand checkBatched(CatalogDraft draft, CatalogCommand.Batchable command) {
+    if (draft
+        .state()
+        .collection(command.collection())
+        .map(CollectionEntry::resharding)
+        .isPresent()) {
+      throw badRequest("A collection in the batch is being resharded");
     }
-    var events = new ArrayList<CatalogEvent>();
-    events.add(new PeerRemoved(state.index() + 1, peer.value()));
-    TransferRules.failTargetsOf(state, peer, events);
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    return command;
   }
 
-  private static CatalogCommandDecision create(
-      CatalogState state, CreateCollection create, long maxCollections) {
-    var name = create.name();
-    if (state.collections().containsKey(name)) {
-      return CatalogCommandDecision.reject(
-          new Rejection.AlreadyExists("Collection `" + name + "` already exists!"));
+  private static void removePeer(CatalogDraft draft, RemovePeer remove) {
+    var peer = remove.peer();
+    if (remove.requiredKey() != null && !draft.state().keys().containsKey(remove.requiredKey())) {
+      return;
     }
+    if (draft.state().hostingPeers().contains(peer.value()) && !remove.force()) {
+      throw badRequest("Cannot remove peer " + peer + " as there are shards on it");
+    }
+    draft.add(new PeerRemoved(draft.next(), peer.value()));
+    TransferRules.failTargetsOf(draft, peer);
+  }
+
+  /** Rejects the command unless a collection with this name and configuration can be created. */
+  static void checkCreation(
+      CatalogState state, String name, CollectionConfig config, long maxCollections) {
+    checkNoCollection(state, name);
+    var cannot = "Can't create collection with name " + name;
     if (state.aliases().containsKey(name)) {
-      return CatalogCommandDecision.reject(
-          new Rejection.BadInput(
-              "Can't create collection with name "
-                  + name
-                  + ". Alias with the same name already exists"));
+      throw new RejectedException(
+          new Rejection.BadInput(cannot + ". Alias with the same name already exists"));
     }
     if (state.collections().size() >= maxCollections) {
-      return CatalogCommandDecision.reject(
-          new Rejection.BadRequest(
-              "Can't create collection with name "
-                  + name
-                  + ". Max collections limit reached: "
-                  + maxCollections));
+      throw badRequest(cannot + ". Max collections limit reached: " + maxCollections);
     }
-    var invalid = VectorNameValidator.check(create.config().params());
-    if (invalid.isPresent()) {
-      return CatalogCommandDecision.reject(invalid.get());
+    check(VectorNameValidator.check(config.params()));
+  }
+
+  private static void checkNoCollection(CatalogState state, String name) {
+    if (state.collections().containsKey(name)) {
+      throw new RejectedException(
+          new Rejection.AlreadyExists("Collection `" + name + "` already exists!"));
     }
+  }
+
+  /** Returns the entry of a new collection, or rejects the command. */
+  static CollectionEntry newEntry(
+      CatalogState state, CreateCollection create, long maxCollections) {
+    checkCreation(state, create.name(), create.config(), maxCollections);
     var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
     create
         .placement()
-        .forEach((shard, peers) -> {
-          var replicas = new HashMap<Long, ReplicaState>();
-          peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
-          shards.put(shard.value(), replicas);
-        });
-    var entry =
-        new CollectionEntry(
-            name,
-            create.uuid(),
-            create.config().withVersions(VectorVersions.NONE),
-            Map.of(),
-            shards,
-            List.of(),
-            List.of(),
-            0);
-    return CatalogCommandDecision.accept(true, new CollectionCreated(state.index() + 1, entry));
+        .forEach((shard, peers) -> shards.put(shard.value(), replicas(peers, create.initial())));
+    var config = create.config().withVersions(VectorVersions.NONE);
+    return new CollectionEntry(
+        create.name(), create.uuid(), config, Map.of(), shards, List.of(), List.of(), 0);
   }
 
-  private static CatalogCommandDecision reconfigure(
-      CatalogState state, String name, Function<CollectionEntry, ConfigChangeResult> change) {
-    return state
-        .resolve(name)
-        .map(entry ->
-            switch (change.apply(entry)) {
-              case ConfigChangeResult.Rejected(var rejection) ->
-                  CatalogCommandDecision.reject(rejection);
-              case ConfigChangeResult.Changed(var config) -> changed(state, entry, config);
-            })
-        .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
+  /** Returns the replica states of a new shard. */
+  static Map<Long, ReplicaState> replicas(List<PeerId> peers, ReplicaState initial) {
+    var replicas = new HashMap<Long, ReplicaState>();
+    peers.forEach(peer -> replicas.put(peer.value(), initial));
+    return replicas;
   }
 
-  private static CatalogCommandDecision changed(
-      CatalogState state, CollectionEntry entry, CollectionConfig config) {
-    return config.equals(entry.config())
-        ? CatalogCommandDecision.accept(true)
-        : CatalogCommandDecision.accept(
-            true, new CollectionReconfigured(state.index() + 1, entry.name(), config));
+  private static void delete(CatalogDraft draft, DeleteCollection delete) {
+    var entry = draft.state().collections().get(delete.name());
+    if (entry != null) {
+      UndoRules.keep(draft, entry, null, delete.keptFrom());
+      draft.add(new CollectionDeleted(draft.next(), entry.name()));
+    }
   }
 
-  private static CatalogCommandDecision aliases(CatalogState state, ChangeAliases change) {
-    var events = new ArrayList<CatalogEvent>();
-    var aliases = state.aliases();
-    for (var action : change.actions()) {
-      long next = state.index() + events.size() + 1;
-      var rejection = Optional.<Rejection>empty();
-      switch (action) {
-        case AliasAction.Create(var collection, var alias) -> {
-          rejection = checkAlias(state, collection, alias);
-          if (rejection.isEmpty()) {
-            events.add(new AliasSet(next, alias, collection));
-            aliases = aliases.with(alias, collection);
-          }
+  private static void reconfigure(
+      CatalogDraft draft, String name, Function<CollectionEntry, CollectionConfig> change) {
+    var entry = draft.state().require(name);
+    var config = change.apply(entry);
+    if (!config.equals(entry.config())) {
+      draft.add(new CollectionReconfigured(draft.next(), entry.name(), config));
+    }
+    draft.confirm();
+  }
+
+  private static void changeAlias(CatalogDraft draft, AliasAction action) {
+    var state = draft.state();
+    switch (action) {
+      case AliasAction.Create(var collection, var alias) -> {
+        if (!state.collections().containsKey(collection)) {
+          throw new RejectedException(Rejection.NotFound.collection(collection));
         }
-        case AliasAction.Delete(var alias) -> {
-          if (aliases.containsKey(alias)) {
-            events.add(new AliasRemoved(next, alias));
-            aliases = aliases.without(alias);
-          }
-        }
-        case AliasAction.Rename(var old, var renamed) -> {
-          var target = aliases.get(old);
-          if (target == null) {
-            rejection = Optional.of(new Rejection.NotFound("Alias " + old + " does not exists!"));
-          } else {
-            events.add(new AliasRemoved(next, old));
-            events.add(new AliasSet(next + 1, renamed, target));
-            aliases = aliases.without(old).with(renamed, target);
-          }
+        checkNoCollection(state, alias);
+        draft.add(new AliasSet(draft.next(), alias, collection));
+      }
+      case AliasAction.Delete(var alias) -> {
+        if (state.aliases().containsKey(alias)) {
+          draft.add(new AliasRemoved(draft.next(), alias));
         }
       }
-      if (rejection.isPresent()) {
-        return new CatalogCommandDecision(events, false, rejection);
+      case AliasAction.Rename(var old, var renamed) -> {
+        var target = state.aliases().get(old);
+        if (target == null) {
+          throw new RejectedException(new Rejection.NotFound("Alias " + old + " does not exists!"));
+        }
+        draft.add(new AliasRemoved(draft.next(), old));
+        draft.add(new AliasSet(draft.next(), renamed, target));
       }
     }
-    return new CatalogCommandDecision(events, true, Optional.empty());
-  }
-
-  private static Optional<Rejection> checkAlias(
-      CatalogState state, String collection, String alias) {
-    if (!state.collections().containsKey(collection)) {
-      return Optional.of(Rejection.NotFound.collection(collection));
-    }
-    return state.collections().containsKey(alias)
-        ? Optional.of(new Rejection.AlreadyExists("Collection `" + alias + "` already exists!"))
-        : Optional.empty();
   }
 
   /** Applies a change's events and records its outcome. */
@@ -314,16 +291,10 @@ public final class CatalogStateMachine {
       case CollectionDeleted(_, var name) -> state.without(name);
       case CatalogEvent.DeletionKept kept -> UndoRules.apply(state, kept);
       case CatalogEvent.DeletionUndone undone -> UndoRules.apply(state, undone);
-      case IndexCreated(_, var name, var field, var schema) -> {
-        var indexes = new HashMap<>(entry(state, name).indexes());
-        indexes.put(field, schema);
-        yield state.with(entry(state, name).withIndexes(indexes));
-      }
-      case IndexDropped(_, var name, var field) -> {
-        var indexes = new HashMap<String, FieldSchema>(entry(state, name).indexes());
-        indexes.remove(field);
-        yield state.with(entry(state, name).withIndexes(indexes));
-      }
+      case IndexCreated(_, var name, var field, var schema) ->
+          state.with(entry(state, name).withPayloadIndex(field, schema));
+      case IndexDropped(_, var name, var field) ->
+          state.with(entry(state, name).withPayloadIndex(field, null));
       case ShardKeyCreated(_, var name, var key, var shards) ->
           state.with(entry(state, name).withKey(key, shards));
       case ShardKeyDropped(_, var name, var key) -> state.with(entry(state, name).withoutKey(key));

@@ -397,8 +397,9 @@ public record CollectionEntry(
     return with(changed, indexes, shards, transfers);
   }
 
-  CollectionEntry withIndexes(Map<String, FieldSchema> changed) {
-    return with(config, changed, shards, transfers);
+  /** Sets a payload index, or removes it if the schema is null. */
+  CollectionEntry withPayloadIndex(String field, @Nullable FieldSchema schema) {
+    return with(config, PersistentMap.copyOf(indexes).with(field, schema), shards, transfers);
   }
 
   /** Sets the state of a replica, or removes the replica if the state is null. */
@@ -433,11 +434,21 @@ public record CollectionEntry(
     return with(config, indexes, changed, left);
   }
 
+  public Optional<TransferEntry> transfer(long number) {
+    return transfers.stream().filter(transfer -> transfer.number() == number).findFirst();
+  }
+
+  /** Returns true if a move of the shard to the peer is running. */
+  boolean isMovedTo(ShardId shard, PeerId peer) {
+    return transfers.stream()
+        .anyMatch(
+            move -> !move.sync() && move.shard() == shard.value() && move.to() == peer.value());
+  }
+
   /** Returns true if the transfer adds a replica to a shard that has too few in sync. */
   public boolean restoresRedundancy(long number) {
-    return transfers.stream()
-        .filter(transfer ->
-            transfer.number() == number && transfer.sync() && transfer.toShard() == null)
+    return transfer(number).stream()
+        .filter(transfer -> transfer.sync() && transfer.toShard() == null)
         .anyMatch(transfer ->
             holders(new ShardId(transfer.shard()), ReplicaState::isActive).count()
                 < config.params().replicationFactor());

@@ -83,7 +83,7 @@ public record Deletion(
   /** Returns the deletions in one collection that a catalog remembers, oldest first. */
   public static List<Deletion> recordedIn(CatalogState state, UUID collection) {
     var id = collection.toString();
-    return state.keys().subMap(PREFIX, PREFIX + Character.MAX_VALUE).entrySet().stream()
+    return state.keysBelow(PREFIX).entrySet().stream()
         .filter(key -> key.getValue().contains(id)) // much cheaper than decoding all
         .flatMap(key -> state.value(key.getKey(), Deletion.class).stream())
         .filter(deletion -> deletion.collection.equals(collection))

@@ -1,42 +1,36 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+import static io.sampo.cluster.control.catalog.CatalogDraft.check;
+
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.VectorVersions;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /** Decides and applies what a fork adds to the {@link RestoreRules}. */
 final class ForkRules {
   private ForkRules() {}
 
-  /** Returns the error if the collection cannot be forked now. */
-  private static Optional<Rejection> validateSource(CollectionEntry source) {
+  private static void checkSource(CollectionEntry source) {
     if (source.resharding() != null) {
-      return Optional.of(RestoreRules.resharding(source));
+      throw new RejectedException(RestoreRules.resharding(source));
     }
-    return RestoreRules.unfinished(source)
-        .or(() ->
-            source.shardIds().stream()
-                .filter(shard -> !source.hasActive(shard) && !isUnfilled(source, shard))
-                .findFirst()
-                .map(shard ->
-                    new Rejection.BadRequest(
-                        "Shard %s of %s has no active replica%s"
-                            .formatted(
-                                shard,
-                                source.name(),
-                                IncarnationRules.listenerAdvice(source, shard)))));
+    check(RestoreRules.unfinished(source));
+    for (var shard : source.shardIds()) {
+      if (!source.hasActive(shard) && !isUnfilled(source, shard)) {
+        throw badRequest(
+            "Shard %s of %s has no active replica%s"
+                .formatted(shard, source.name(), IncarnationRules.listenerAdvice(source, shard)));
+      }
+    }
   }
 
   /** Returns true if the shard's key is Partial, and no points are on their way to it. */
@@ -55,63 +49,35 @@ final class ForkRules {
         .toList();
   }
 
-  static CatalogCommandDecision start(
-      CatalogState state,
-      CatalogCommand.StartFork start,
-      Function<CatalogCommand, CatalogCommandDecision> decide) {
-    var source = state.collection(start.source()).orElse(null);
-    if (source == null) {
-      return TransferRules.gone();
-    }
-    var creation =
-        new CatalogCommand.CreateCollection(
-            start.name(), start.uuid(), source.config(), Map.of(), ReplicaState.PARTIAL);
-    var rejection = decide.apply(creation).rejection().or(() -> validateSource(source));
-    if (rejection.isPresent()) {
-      return CatalogCommandDecision.reject(rejection.get());
-    }
-    var diff = CollectionDiff.ofMetadata(start.metadata());
-    return switch (ConfigChangeResult.merge(source.config(), diff)) {
-      case ConfigChangeResult.Rejected(var error) -> CatalogCommandDecision.reject(error);
-      case ConfigChangeResult.Changed(var config) ->
-          started(state.index() + 1, source, start, config);
-    };
-  }
-
-  private static CatalogCommandDecision started(
-      long index, CollectionEntry source, CatalogCommand.StartFork start, CollectionConfig config) {
-    var job =
-        new RestoreEntry.Job(
-            start.job(), new RestoreEntry.Source.Fork(source.uuid(), source.name(), 0), 0, 1);
-    var events = new ArrayList<CatalogEvent>();
-    events.add(
-        new CatalogEvent.CollectionForked(
-            index,
-            start.name(),
-            start.uuid(),
-            config.createdAt(start.createdMicros()).withVersions(VectorVersions.NONE),
-            source.name()));
+  static void start(CatalogDraft draft, CatalogCommand.StartFork start, long maxCollections) {
+    var source = draft.collection(start.source());
+    var name = start.name();
+    CatalogStateMachine.checkCreation(draft.state(), name, source.config(), maxCollections);
+    checkSource(source);
+    var config =
+        ConfigChanges.merge(source.config(), CollectionDiff.ofMetadata(start.metadata()))
+            .createdAt(start.createdMicros())
+            .withVersions(VectorVersions.NONE);
+    draft.add(
+        new CatalogEvent.CollectionForked(draft.next(), name, start.uuid(), config, source.name()));
     int shards = source.shards().size();
     // An unfilled key must not be activated with the others, so it is added again at the end.
     for (var key : unfilledKeys(source)) {
-      events.add(new CatalogEvent.ShardKeyDropped(index + events.size(), start.name(), key.key()));
+      draft.add(new CatalogEvent.ShardKeyDropped(draft.next(), name, key.key()));
       shards -= key.shards().size();
     }
-    long since = index + events.size();
+    long since = draft.next();
+    var fork = new RestoreEntry.Source.Fork(source.uuid(), source.name(), 0);
+    var job = new RestoreEntry.Job(start.job(), fork);
     var step = new RestoreEntry.Step(start.peer(), RestoreStage.COPYING, 0, shards);
-    events.add(
-        new CatalogEvent.RestoreChanged(
-            since, start.name(), new RestoreEntry(job, step, since, since, true, true, null)));
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    var restore = new RestoreEntry(job, step, since, since, true, true, null);
+    draft.add(new CatalogEvent.RestoreChanged(since, name, restore));
   }
 
   /** Gives a finished fork the Partial keys of its source, empty and on the same peers. */
   static void addUnfilledKeys(
-      CatalogState state,
-      CollectionEntry entry,
-      RestoreEntry.Source.Fork fork,
-      List<CatalogEvent> events) {
-    var source = state.collection(fork.collection()).orElse(null);
+      CatalogDraft draft, CollectionEntry entry, RestoreEntry.Source.Fork fork) {
+    var source = draft.state().collection(fork.collection()).orElse(null);
     if (source == null) {
       return;
     }
@@ -122,9 +88,7 @@ final class ForkRules {
         for (int shard : key.shards()) {
           shards.put(++last, Objects.requireNonNull(source.shards().get(shard)));
         }
-        events.add(
-            new CatalogEvent.ShardKeyCreated(
-                TransferRules.next(state, events), entry.name(), key.key(), shards));
+        draft.add(new CatalogEvent.ShardKeyCreated(draft.next(), entry.name(), key.key(), shards));
       }
     }
   }
@@ -157,27 +121,17 @@ final class ForkRules {
 
   /** Marks replicas Dead, and outdates their files, which may have later writes of the source. */
   static void exclude(
-      CatalogState state,
-      CollectionEntry entry,
-      Map<ShardId, List<PeerId>> failed,
-      List<CatalogEvent> events) {
+      CatalogDraft draft, CollectionEntry entry, Map<ShardId, List<PeerId>> failed) {
     failed.forEach((shard, peers) -> {
       var inherited = new TreeMap<Long, Long>();
       for (var peer : IncarnationRules.carriedOver(entry, shard)) {
         if (peers.contains(peer)) {
-          events.add(
-              new CatalogEvent.ReplicaStateSet(
-                  TransferRules.next(state, events),
-                  entry.name(),
-                  shard.value(),
-                  peer.value(),
-                  ReplicaState.DEAD));
+          draft.setReplica(entry, shard, peer, ReplicaState.DEAD);
         } else {
           inherited.put(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
         }
       }
-      events.add(
-          IncarnationRules.raise(TransferRules.next(state, events), entry, shard, inherited));
+      IncarnationRules.raise(draft, entry, shard, inherited);
     });
   }
 

@@ -1,13 +1,12 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -19,83 +18,63 @@ public final class IncarnationRules {
 
   /** Returns the peers whose replicas a restore carries over: those that get every write. */
   public static List<PeerId> carriedOver(CollectionEntry entry, ShardId shard) {
-    return TransferRules.set(entry, shard).states().entrySet().stream()
-        .filter(replica -> replica.getValue() != ReplicaState.DEAD)
-        .map(Map.Entry::getKey)
+    return entry
+        .holders(shard, state -> state != ReplicaState.DEAD)
         .filter(peer -> !entry.isFilled(shard, peer))
         .toList();
   }
 
   /** Starts an incarnation, and aborts the transfers whose targets therefore lose their data. */
-  static CatalogCommandDecision restore(
-      CatalogState state, CollectionEntry entry, ShardId shard, PeerId by, long replacedIn) {
+  static void restore(
+      CatalogDraft draft, CollectionEntry entry, ShardId shard, PeerId by, long replacedIn) {
     var carriedOver = carriedOver(entry, shard);
     if (carriedOver.isEmpty()) {
-      return TransferRules.reject("Shard %s has no active replica".formatted(shard));
+      throw badRequest("Shard %s has no active replica".formatted(shard));
     }
-    var events = new ArrayList<CatalogEvent>();
-    for (var transfer : entry.transfers()) {
-      if (transfer.shard() == shard.value() && transfer.toShard() == null) {
-        TransferRules.addAbort(state, entry, transfer, events);
-      }
-    }
+    TransferRules.abortAll(
+        draft, entry, copy -> copy.shard() == shard.value() && copy.toShard() == null);
     var inherited = new TreeMap<Long, Long>();
     carriedOver.forEach(
         peer -> inherited.put(peer.value(), entry.epochsOf(shard).minIncarnation(peer)));
     inherited.computeIfPresent(by.value(), (_, earliest) -> Math.max(earliest, replacedIn));
-    events.add(raise(TransferRules.next(state, events), entry, shard, inherited));
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    raise(draft, entry, shard, inherited);
   }
 
   /**
    * Makes the files on {@code peer} the shard's only Active replica. They may be those of a dropped
    * replica, which the catalog does not list, so the sender must have seen that they are open.
    */
-  static CatalogCommandDecision promote(
-      CatalogState state,
+  static void promote(
+      CatalogDraft draft,
       CollectionEntry entry,
       ShardId shard,
       PeerId peer,
       CatalogCommand.ReviveShard.Renewal.Promote promotion) {
-    for (var replica : TransferRules.set(entry, shard).states().entrySet()) {
-      if (isInSync(replica.getValue()) && !promotion.lost().contains(replica.getKey())) {
-        return TransferRules.reject(
-            "Shard %s has an in-sync replica on peer %s".formatted(shard, replica.getKey()));
+    for (var other : entry.holders(shard, IncarnationRules::isInSync).toList()) {
+      if (!promotion.lost().contains(other)) {
+        throw badRequest("Shard %s has an in-sync replica on peer %s".formatted(shard, other));
       }
     }
-    if (entry.transfers().stream()
-        .anyMatch(
-            move -> !move.sync() && move.shard() == shard.value() && move.to() == peer.value())) {
-      return TransferRules.reject(
+    if (entry.isMovedTo(shard, peer)) {
+      throw badRequest(
           "The replica on peer %s is the target of an unfinished move".formatted(peer));
     }
     var resharding = entry.resharding();
     if (resharding != null && resharding.stage().mayAbort()) {
       // The replica may lack migrated points, which their source would then delete.
-      return TransferRules.reject("Abort the resharding of %s first".formatted(entry.name()));
+      throw badRequest("Abort the resharding of %s first".formatted(entry.name()));
     }
-    var events = ReplicaCommandRules.leaveOnly(state, entry, shard, peer);
-    events.add(
-        new CatalogEvent.ReplicaStateSet(
-            TransferRules.next(state, events),
-            entry.name(),
-            shard.value(),
-            peer.value(),
-            ReplicaState.ACTIVE));
-    var inherited = Map.of(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
-    events.add(raise(TransferRules.next(state, events), entry, shard, inherited));
+    ReplicaCommandRules.leaveOnly(draft, entry, shard, peer);
+    draft.setReplica(entry, shard, peer, ReplicaState.ACTIVE);
+    raise(draft, entry, shard, Map.of(peer.value(), entry.epochsOf(shard).minIncarnation(peer)));
     var id = entry.replica(shard);
-    var keys = new ArrayList<CatalogCommand.SetKey>();
-    keys.add(new PossibleLoss(id, "a stale copy on peer %s was promoted".formatted(peer)).record());
+    var loss =
+        new PossibleLoss(id, "a stale copy on peer %s was promoted".formatted(peer)).record();
+    draft.setKey(loss.key(), loss.json());
     if (promotion.arrival() > 0) {
-      keys.add(Arrivals.report(state, peer, Map.of(id, promotion.arrival())));
+      var report = Arrivals.report(draft.state(), peer, Map.of(id, promotion.arrival()));
+      draft.setKey(report.key(), report.json());
     }
-    for (var key : keys) {
-      events.add(
-          new CatalogEvent.KeySet(
-              TransferRules.next(state, events), key.key(), Objects.requireNonNull(key.json())));
-    }
-    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   static CollectionEntry raised(
@@ -124,10 +103,11 @@ public final class IncarnationRules {
     return state.mayLeadWrites() || state == ReplicaState.INITIALIZING;
   }
 
-  /** Returns the event that starts an incarnation, in which only the inherited files count. */
-  static CatalogEvent raise(
-      long index, CollectionEntry entry, ShardId shard, Map<Long, Long> inherited) {
-    return new CatalogEvent.IncarnationRaised(
-        index, entry.name(), shard.value(), new TreeMap<>(inherited));
+  /** Starts an incarnation, in which only the inherited files count. */
+  static void raise(
+      CatalogDraft draft, CollectionEntry entry, ShardId shard, Map<Long, Long> inherited) {
+    draft.add(
+        new CatalogEvent.IncarnationRaised(
+            draft.next(), entry.name(), shard.value(), new TreeMap<>(inherited)));
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.cluster.control.catalog;
 
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class LastReplicaRule {
         .findFirst()
         .or(() ->
             isExempt(command) ? Optional.empty() : lostCopy(state, decision.events(), reachable))
-        .map(TransferRules::reject)
+        .map(reason -> CatalogCommandDecision.reject(new Rejection.BadRequest(reason)))
         .orElse(decision);
   }
 

@@ -3,7 +3,6 @@ package io.sampo.cluster.control.catalog;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sampo.cluster.control.catalog.CatalogEvent.CollectionCreated;
 import io.sampo.cluster.control.catalog.CatalogEvent.MultiShardReshardingStarted;
-import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingStarted;
 import io.sampo.cluster.control.catalog.CatalogEvent.ShardKeyCreated;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
@@ -11,7 +10,6 @@ import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,14 +68,17 @@ public final class ListenerRules {
                 .filter(peer -> !state.keys().containsKey(CatalogState.DRAIN_PREFIX + peer))
                 .filter(peer -> listed == null || listed.contains(peer))
                 .toList());
-    var events = new ArrayList<CatalogEvent>();
-    decision.events().forEach(event -> events.add(rules.extend(event)));
+    var draft = new CatalogDraft(state, decision.events().stream().map(rules::extend).toList());
     for (var event : decision.events()) {
       if (event instanceof TransferFinished(_, var name, var number)) {
-        rules.addToFilledKey(CatalogStateMachine.entry(state, name), number, events);
+        var entry = CatalogStateMachine.entry(state, name);
+        entry
+            .transfer(number)
+            .filter(transfer -> transfer.toShard() != null)
+            .ifPresent(copy -> rules.addToFilledKey(draft, entry, copy));
       }
     }
-    return new CatalogCommandDecision(events, decision.result(), decision.rejection());
+    return decision.with(draft.events());
   }
 
   /**
@@ -155,23 +156,12 @@ public final class ListenerRules {
         .toList();
   }
 
-  private void addToFilledKey(CollectionEntry entry, long number, List<CatalogEvent> events) {
-    for (var transfer : entry.transfers()) {
-      if (transfer.number() != number || transfer.toShard() == null) {
-        continue;
-      }
-      var target = new ShardId(transfer.target());
-      var placement = ShardKeyPlacement.of(state, entry, target);
-      for (var peer : holding(entry, List.of(new ShardId(transfer.shard())))) {
-        if (entry.stateAt(peer, target).isEmpty() && placement.allows(peer)) {
-          events.add(
-              new ReplicaStateSet(
-                  TransferRules.next(state, events),
-                  entry.name(),
-                  target.value(),
-                  peer.value(),
-                  ReplicaState.DEAD));
-        }
+  private void addToFilledKey(CatalogDraft draft, CollectionEntry entry, TransferEntry copy) {
+    var target = new ShardId(copy.target());
+    var placement = ShardKeyPlacement.of(state, entry, target);
+    for (var peer : holding(entry, List.of(new ShardId(copy.shard())))) {
+      if (entry.stateAt(peer, target).isEmpty() && placement.allows(peer)) {
+        draft.setReplica(entry, target, peer, ReplicaState.DEAD);
       }
     }
   }

@@ -1,11 +1,12 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /// Hands what the catalog has of a lost peer to its *successor*, which has joined at its address.
 ///
@@ -25,27 +26,20 @@ final class ReplacementRules {
   private ReplacementRules() {}
 
   /** Rejects the command if the lost peer has the last in-sync replica of a shard. */
-  static CatalogCommandDecision decide(CatalogState state, CatalogCommand.ReplacePeer replace) {
+  static void replace(CatalogDraft draft, CatalogCommand.ReplacePeer replace) {
     var lost = replace.peer();
-    var events = new ArrayList<CatalogEvent>();
-    for (var entry : hostedBy(state, lost)) {
+    for (var entry : hostedBy(draft.state(), lost)) {
       for (var shard : entry.shardIds()) {
         if (entry.holders(shard, ReplicaState::isActive).toList().equals(List.of(lost))) {
-          return TransferRules.reject(
+          throw badRequest(
               "Cannot replace peer %s, which has the only in-sync replica of shard %s of %s"
                   .formatted(lost, shard, entry.name()));
         }
       }
-      for (var transfer : entry.transfers()) {
-        if (transfer.from() == lost.value() || transfer.to() == lost.value()) {
-          TransferRules.addAbort(state, entry, transfer, events);
-        }
-      }
+      TransferRules.abortAll(
+          draft, entry, one -> one.from() == lost.value() || one.to() == lost.value());
     }
-    events.add(
-        new CatalogEvent.PeerReplaced(
-            TransferRules.next(state, events), lost.value(), replace.successor()));
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    draft.add(new CatalogEvent.PeerReplaced(draft.next(), lost.value(), replace.successor()));
   }
 
   static CatalogState apply(CatalogState state, CatalogEvent.PeerReplaced event) {
@@ -86,8 +80,7 @@ final class ReplacementRules {
 
   private static CatalogState inheritPlacements(CatalogState state, PeerId lost, PeerId successor) {
     var next = state;
-    var prefix = ShardKeyPlacement.PREFIX;
-    for (var name : state.keys().subMap(prefix, prefix + Character.MAX_VALUE).keySet()) {
+    for (var name : state.keysBelow(ShardKeyPlacement.PREFIX).keySet()) {
       var placement = state.value(name, ShardKeyPlacement.class).orElse(ShardKeyPlacement.ANY);
       var peers = new ArrayList<>(placement.peers());
       if (Collections.replaceAll(peers, lost.value(), successor.value())) {

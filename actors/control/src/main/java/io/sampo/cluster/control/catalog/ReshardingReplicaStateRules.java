@@ -1,10 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
-import java.util.ArrayList;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,22 +27,15 @@ public final class ReshardingReplicaStateRules {
       return decision;
     }
     var entry = CatalogStateMachine.entry(state.after(decision.events()), collection.get());
-    var events = new ArrayList<>(decision.events());
-    for (int shard : candidates(entry)) {
-      var wanted = completeState(entry, shard);
-      for (var replica : entry.shards().getOrDefault(shard, Map.of()).entrySet()) {
-        if (replica.getValue().isActive() && replica.getValue() != wanted) {
-          events.add(
-              new ReplicaStateSet(
-                  TransferRules.next(state, events),
-                  entry.name(),
-                  shard,
-                  replica.getKey(),
-                  wanted));
-        }
-      }
+    var draft = new CatalogDraft(state, decision.events());
+    for (int number : candidates(entry)) {
+      var shard = new ShardId(number);
+      var wanted = completeState(entry, number);
+      entry
+          .holders(shard, now -> now.isActive() && now != wanted)
+          .forEach(peer -> draft.setReplica(entry, shard, peer, wanted));
     }
-    return new CatalogCommandDecision(events, decision.result(), decision.rejection());
+    return decision.with(draft.events());
   }
 
   /** Returns the shards that are in a resharding state, or may have to enter one. */

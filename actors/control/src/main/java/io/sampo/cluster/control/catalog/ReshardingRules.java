@@ -1,5 +1,8 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+import static io.sampo.cluster.control.catalog.CatalogDraft.check;
+
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
@@ -9,12 +12,11 @@ import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingAdvanced;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingEnded;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingStarted;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,51 +132,41 @@ public final class ReshardingRules {
     return Optional.of(new Rejection.BadRequest(reason));
   }
 
-  static CatalogCommandDecision start(CatalogState state, StartResharding start) {
-    var found = state.collection(start.collection());
-    if (found.isEmpty()) {
-      return TransferRules.gone();
-    }
-    var entry = found.get();
+  static void start(CatalogDraft draft, StartResharding start) {
+    var entry = draft.collection(start.collection());
     int count = shards(entry, start.key()).size();
     var resize =
         Objects.requireNonNullElse(
             start.resize(),
             new StartResharding.Resize(count, start.up() ? count + 1 : count - 1, List.of()));
-    var rejection = validateStart(entry, resize.to(), start.key());
-    if (rejection.isPresent()) {
-      return CatalogCommandDecision.reject(rejection.get());
-    }
+    check(validateStart(entry, resize.to(), start.key()));
     if (resize.from() != count) {
-      return TransferRules.reject(
-          "another resharding has just changed the number of shards; try again");
+      throw badRequest("another resharding has just changed the number of shards; try again");
     }
     assert start.up() == (resize.to() > count) : start + " has the wrong direction";
     var placement = start.placement();
     if (placement.stream().anyMatch(List::isEmpty)
         || (start.up() && placement.size() != start.changedShards())) {
-      return TransferRules.reject("a resharding needs a peer");
+      throw badRequest("a resharding needs a peer");
     }
-    var events = new ArrayList<CatalogEvent>();
-    events.add(startEvent(state.index() + 1, entry, start));
+    draft.add(startEvent(draft.next(), entry, start));
     if (start.up() && start.fenced()) {
       // A peer that was away may still store an earlier shard with the same id.
       for (int added = 0; added < placement.size(); added++) {
-        events.add(
-            IncarnationRules.raise(
-                TransferRules.next(state, events),
-                entry,
-                new ShardId(next(entry) + added),
-                Map.of()));
+        IncarnationRules.raise(draft, entry, new ShardId(next(entry) + added), Map.of());
       }
     }
-    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   private static CatalogEvent startEvent(long index, CollectionEntry entry, StartResharding start) {
     var added = new TreeMap<Integer, Map<Long, ReplicaState>>();
     if (start.up()) {
-      start.placement().forEach(peers -> added.put(next(entry) + added.size(), replicas(peers)));
+      // A replica is Partial until its peer has opened it, because the peer may still hold an
+      // earlier shard with the same id. ReshardingReplicaStateRules then makes it Resharding.
+      for (var peers : start.placement()) {
+        added.put(
+            next(entry) + added.size(), CatalogStateMachine.replicas(peers, ReplicaState.PARTIAL));
+      }
     }
     var all = shards(entry, start.key()).stream().map(ShardId::value).toList();
     var changed =
@@ -208,84 +200,62 @@ public final class ReshardingRules {
     return (entry.isKeyed() ? Math.max(last, entry.lastKeyed()) : last) + 1;
   }
 
-  /**
-   * Returns the initial replica states of a new shard. Each replica is Partial until its peer has
-   * opened it, because the peer may still hold an earlier shard with the same id. {@link
-   * ReshardingReplicaStateRules} then changes the state to Resharding.
-   */
-  private static Map<Long, ReplicaState> replicas(List<PeerId> peers) {
-    var replicas = new HashMap<Long, ReplicaState>();
-    peers.forEach(peer -> replicas.put(peer.value(), ReplicaState.PARTIAL));
-    return replicas;
-  }
-
-  private static Optional<CollectionEntry> running(
-      CatalogState state, UUID collection, long number) {
-    return state
+  private static @Nullable CollectionEntry running(
+      CatalogDraft draft, UUID collection, long number) {
+    return draft
+        .state()
         .collection(collection)
-        .filter(entry -> entry.resharding() != null && entry.resharding().number() == number);
+        .filter(entry -> entry.resharding() != null && entry.resharding().number() == number)
+        .orElse(null);
   }
 
   /**
    * Moves a resharding to the requested stage. Idempotent: a repeated or outdated command succeeds
    * without effect.
    */
-  static CatalogCommandDecision advance(CatalogState state, AdvanceResharding advance) {
-    return running(state, advance.collection(), advance.number())
-        .filter(entry ->
-            known(entry).since() == advance.since() && known(entry).stage().mayBecome(advance.to()))
-        .map(entry ->
-            unavailableTarget(entry)
-                .map(shard -> TransferRules.reject("Shard " + shard + " has no active replica"))
-                .orElseGet(() ->
-                    CatalogCommandDecision.accept(
-                        true,
-                        new ReshardingAdvanced(state.index() + 1, entry.name(), advance.to()))))
-        .orElseGet(() -> CatalogCommandDecision.accept(false));
+  static void advance(CatalogDraft draft, AdvanceResharding advance) {
+    var entry = running(draft, advance.collection(), advance.number());
+    if (entry == null
+        || known(entry).since() != advance.since()
+        || !known(entry).stage().mayBecome(advance.to())) {
+      return;
+    }
+    for (var shard : known(entry).shards()) {
+      if (known(entry).up() && !entry.hasActive(shard)) {
+        throw badRequest("Shard " + shard + " has no active replica");
+      }
+    }
+    draft.add(new ReshardingAdvanced(draft.next(), entry.name(), advance.to()));
   }
 
-  /** Returns a shard being added that has no active replica to receive points. */
-  private static Optional<ShardId> unavailableTarget(CollectionEntry entry) {
-    var now = known(entry);
-    return now.shards().stream().filter(shard -> now.up() && !entry.hasActive(shard)).findFirst();
-  }
-
-  static CatalogCommandDecision end(CatalogState state, EndResharding end) {
-    return running(state, end.collection(), end.number())
-        .filter(entry -> known(entry).stage().mayEnd())
-        .map(entry ->
-            CatalogCommandDecision.accept(
-                true, new ReshardingEnded(state.index() + 1, entry.name(), end.versions())))
-        .orElseGet(() -> CatalogCommandDecision.accept(false));
+  static void end(CatalogDraft draft, EndResharding end) {
+    var entry = running(draft, end.collection(), end.number());
+    if (entry != null && known(entry).stage().mayEnd()) {
+      draft.add(new ReshardingEnded(draft.next(), entry.name(), end.versions()));
+    }
   }
 
   /**
    * Aborts resharding. Scaling up drops the new shards at once; scaling down must first delete the
    * copied points.
    */
-  static CatalogCommandDecision abort(CatalogState state, AbortResharding abort) {
-    var entry = state.collection(abort.collection()).orElse(null);
-    if (entry == null) {
-      return TransferRules.gone();
-    }
+  static void abort(CatalogDraft draft, AbortResharding abort) {
+    var entry = draft.collection(abort.collection());
     var running = entry.resharding();
     if (running == null || (abort.number() != 0 && abort.number() != running.number())) {
-      return CatalogCommandDecision.reject(notInProgress(entry));
+      throw new RejectedException(notInProgress(entry));
     }
-    if (running.stage() == ReshardingStage.ABORTING) {
-      return CatalogCommandDecision.accept(true);
-    }
-    if (!running.stage().mayAbort()) {
-      return TransferRules.reject(
+    if (running.rollsBack()) {
+      draft.confirm();
+    } else if (!running.stage().mayAbort()) {
+      throw badRequest(
           "can't abort resharding %s, because read hash ring has been committed already, resharding must be completed"
               .formatted(running.formatKey()));
+    } else if (running.up()) {
+      draft.add(new ReshardingEnded(draft.next(), entry.name(), Map.of()));
+    } else {
+      draft.add(new ReshardingAdvanced(draft.next(), entry.name(), ReshardingStage.ABORTING));
     }
-    long next = state.index() + 1;
-    return CatalogCommandDecision.accept(
-        true,
-        running.up()
-            ? new ReshardingEnded(next, entry.name(), Map.of())
-            : new ReshardingAdvanced(next, entry.name(), ReshardingStage.ABORTING));
   }
 
   private static ReshardingEntry known(CollectionEntry entry) {

@@ -64,6 +64,11 @@ public record RestoreEntry(
    * @param position the number of its collections that are finished
    */
   public record Job(UUID id, Source source, int position, int collections) {
+    /** A job for a single collection. */
+    Job(UUID id, Source source) {
+      this(id, source, 0, 1);
+    }
+
     /** Returns the job at its next collection, if there is one. */
     public Optional<Job> next() {
       return position + 1 < collections

@@ -1,14 +1,15 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
-import java.util.ArrayList;
+import io.sampo.storage.schema.CollectionConfig;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the catalog's restore commands, and what must wait while a restore runs. */
@@ -129,61 +130,48 @@ public final class RestoreRules {
    * Starts a restore in one change with the creation of its collection, and with the end of the
    * job's previous collection.
    */
-  static CatalogCommandDecision start(
-      CatalogState state,
-      CatalogCommand.StartRestore start,
-      Function<CatalogCommand, CatalogCommandDecision> decide) {
-    var events = new ArrayList<CatalogEvent>();
+  static void start(CatalogDraft draft, CatalogCommand.StartRestore start, long maxCollections) {
     var creation = start.creation();
-    var entry = state.collection(start.collection()).orElse(null);
-    if (creation != null) {
-      var created = decide.apply(creation);
-      if (created.rejection().isPresent()) {
-        return created;
-      }
-      events.addAll(created.events());
-      entry =
-          CatalogStateMachine.entry(
-              CatalogStateMachine.evolve(state, events.getFirst()), creation.name());
-    }
-    if (entry == null) {
-      return TransferRules.gone();
-    }
+    var entry =
+        creation == null
+            ? draft.collection(start.collection())
+            : CatalogStateMachine.newEntry(draft.state(), creation, maxCollections);
     if (entry.runningRestore().isPresent()) {
-      return CatalogCommandDecision.reject(busy(entry));
+      throw new RejectedException(busy(entry));
     }
     if (entry.resharding() != null) {
-      return CatalogCommandDecision.reject(resharding(entry));
+      throw new RejectedException(resharding(entry));
     }
-    long index = TransferRules.next(state, events);
+    var previous = start.previous();
+    var finished = previous == null ? null : current(draft, previous);
+    if (previous != null && finished == null) {
+      return;
+    }
+    if (creation != null) {
+      draft.add(new CatalogEvent.CollectionCreated(draft.next(), entry));
+    }
+    long index = draft.next();
     // What a failed restore has created stays closed to clients while this one repeats it.
     var failed = Optional.ofNullable(entry.restore()).filter(RestoreEntry::needsAttention);
     boolean incomplete = start.step().stage() != RestoreStage.VALIDATING || failed.isPresent();
     boolean created = creation != null || failed.filter(RestoreEntry::created).isPresent();
-    events.add(
-        new CatalogEvent.RestoreChanged(
+    var newShards = failed.map(RestoreEntry::newShards).orElse(List.of());
+    var restore =
+        new RestoreEntry(
+            start.job(),
+            start.step(),
             index,
-            entry.name(),
-            new RestoreEntry(
-                start.job(),
-                start.step(),
-                index,
-                index,
-                created,
-                incomplete,
-                null,
-                failed.map(RestoreEntry::newShards).orElse(List.of()),
-                created,
-                missing(entry))));
-    var previous = start.previous();
-    if (previous != null) {
-      var finished = current(state, previous);
-      if (finished.isEmpty()) {
-        return CatalogCommandDecision.accept(false);
-      }
-      events.add(changed(index + 1, finished.get(), previous.next(), null, previous.missing()));
+            index,
+            created,
+            incomplete,
+            null,
+            newShards,
+            created,
+            missing(entry));
+    draft.add(new CatalogEvent.RestoreChanged(index, entry.name(), restore));
+    if (previous != null && finished != null) {
+      setStep(draft, finished, previous.next(), null, previous.missing());
     }
-    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   /** Returns the error for a restore into a collection that is being resharded. */
@@ -194,63 +182,46 @@ public final class RestoreRules {
   }
 
   /** Commits the next step. A repeated or outdated command yields false and has no effect. */
-  static CatalogCommandDecision advance(CatalogState state, CatalogCommand.AdvanceRestore advance) {
-    var entry = current(state, advance).orElse(null);
+  static void advance(CatalogDraft draft, CatalogCommand.AdvanceRestore advance) {
+    var entry = current(draft, advance);
     if (entry == null) {
-      return CatalogCommandDecision.accept(false);
+      return;
     }
     var restore = entry.runningRestore().orElseThrow();
     if (restore.stage() == RestoreStage.DISCARDING) {
-      return discard(state.index() + 1, entry, restore);
+      discard(draft, entry, restore);
+      return;
     }
     var next = advance.next();
     boolean isUseless = restore.job().makesCopy() || (restore.created() && !restore.incomplete());
     if (next.stage() == RestoreStage.FAILED && isUseless) {
       next = next.at(RestoreStage.DISCARDING, next.done());
     }
-    var events = new ArrayList<CatalogEvent>();
-    ForkRules.exclude(state, entry, advance.failed(), events);
+    ForkRules.exclude(draft, entry, advance.failed());
     var installation = next.installation();
     if (installation != null && !restore.installs(installation.shard())) {
-      if (!entry
-          .stateAt(installation.holder(), installation.shard())
-          .equals(Optional.of(ReplicaState.ACTIVE))) {
-        return CatalogCommandDecision.reject(
-            new Rejection.Precondition(
-                "shard %s is not active on peer %s"
-                    .formatted(installation.shard(), installation.holder())));
-      }
-      isolate(state, entry, installation, events);
+      isolate(draft, entry, installation.shard(), installation.holder());
     }
-    events.add(
-        changed(
-            TransferRules.next(state, events), entry, next, advance.error(), advance.missing()));
-    if (next.stage() == RestoreStage.FINISHED) {
-      restore.liveFork().ifPresent(fork -> ForkRules.addUnfilledKeys(state, entry, fork, events));
-      long deletion = restore.fork().map(RestoreEntry.Source.Fork::deletion).orElse(0L);
-      if (deletion != 0) {
-        var kept = KeptDeletion.find(state, deletion);
-        if (kept.isEmpty()) {
-          return CatalogCommandDecision.reject(UndoRules.notKept(deletion));
-        }
-        UndoRules.finish(state, entry, kept.get(), events);
+    setStep(draft, entry, next, advance.error(), advance.missing());
+    var fork = restore.fork().orElse(null);
+    if (next.stage() == RestoreStage.FINISHED && fork != null) {
+      if (fork.deletion() == 0) {
+        ForkRules.addUnfilledKeys(draft, entry, fork);
+      } else {
+        UndoRules.finish(draft, entry, fork.deletion());
       }
     }
-    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   /** Deletes what a restore has created: its collection, or the shard key of a fork. */
-  private static CatalogCommandDecision discard(
-      long index, CollectionEntry entry, RestoreEntry restore) {
+  private static void discard(CatalogDraft draft, CollectionEntry entry, RestoreEntry restore) {
     if (restore.created() || restore.fork().isEmpty()) {
-      return CatalogCommandDecision.accept(
-          true, new CatalogEvent.CollectionDeleted(index, entry.name()));
+      draft.add(new CatalogEvent.CollectionDeleted(draft.next(), entry.name()));
+    } else {
+      var key = entry.keyOf(restore.forkedShards(entry).getFirst()).orElseThrow();
+      setStep(draft, entry, restore.step().at(RestoreStage.ABORTED, 0), restore.error(), null);
+      draft.add(new CatalogEvent.ShardKeyDropped(draft.next(), entry.name(), key));
     }
-    var key = entry.keyOf(restore.forkedShards(entry).getFirst()).orElseThrow();
-    return CatalogCommandDecision.accept(
-        true,
-        changed(index, entry, restore.step().at(RestoreStage.ABORTED, 0), restore.error(), null),
-        new CatalogEvent.ShardKeyDropped(index + 1, entry.name(), key));
   }
 
   /**
@@ -258,30 +229,21 @@ public final class RestoreRules {
    * same moment, and one with the old points would merge them back.
    */
   private static void isolate(
-      CatalogState state,
-      CollectionEntry entry,
-      RestoreEntry.Installation installation,
-      List<CatalogEvent> events) {
-    var shard = installation.shard();
-    events.addAll(ReplicaCommandRules.leaveOnly(state, entry, shard, installation.holder()));
-    events.add(
-        new CatalogEvent.ReplicaStateSet(
-            TransferRules.next(state, events),
-            entry.name(),
-            shard.value(),
-            installation.holder().value(),
-            ReplicaState.ACTIVE));
+      CatalogDraft draft, CollectionEntry entry, ShardId shard, PeerId holder) {
+    if (!entry.stateAt(holder, shard).equals(Optional.of(ReplicaState.ACTIVE))) {
+      throw new RejectedException(
+          new Rejection.Precondition("shard %s is not active on peer %s".formatted(shard, holder)));
+    }
+    ReplicaCommandRules.leaveOnly(draft, entry, shard, holder);
+    draft.setReplica(entry, shard, holder, ReplicaState.ACTIVE);
   }
 
   /** Ends a running restore, or accepts the collection as a failed or partial one has left it. */
-  static CatalogCommandDecision abort(CatalogState state, CatalogCommand.AbortRestore abort) {
-    var entry = state.collection(abort.collection()).orElse(null);
-    if (entry == null) {
-      return TransferRules.gone();
-    }
+  static void abort(CatalogDraft draft, CatalogCommand.AbortRestore abort) {
+    var entry = draft.collection(abort.collection());
     var restore = entry.restore();
     if (restore == null || unfinished(entry).isEmpty()) {
-      return CatalogCommandDecision.accept(false);
+      return;
     }
     var stage =
         switch (restore.stage()) {
@@ -296,22 +258,17 @@ public final class RestoreRules {
         new Rejection.BadRequest(
             "the %s of collection %s was aborted"
                 .formatted(restore.liveFork().isPresent() ? "creation" : "restore", entry.name()));
-    return CatalogCommandDecision.accept(
-        true,
-        changed(
-            state.index() + 1,
-            entry,
-            restore.step().at(stage, restore.step().done()),
-            error,
-            restore.needsAttention() ? null : List.of()));
+    var step = restore.step().at(stage, restore.step().done());
+    setStep(draft, entry, step, error, restore.needsAttention() ? null : List.of());
   }
 
   /** Deletes a named vector, unless a restore that may still write its values is running. */
-  static ConfigChangeResult dropVector(CollectionEntry entry, String name) {
+  static CollectionConfig dropVector(CollectionEntry entry, String name) {
     // An archive's replay deletes vectors itself.
-    return entry.runningRestore().filter(restore -> !restore.replays()).isPresent()
-        ? new ConfigChangeResult.Rejected(busy(entry))
-        : ConfigChangeResult.dropVector(entry.config(), name);
+    if (entry.runningRestore().filter(restore -> !restore.replays()).isPresent()) {
+      throw new RejectedException(busy(entry));
+    }
+    return ConfigChanges.dropVector(entry.config(), name);
   }
 
   /** Rejects a decision that would change the shards, or copy a replica, under a restore. */
@@ -365,21 +322,20 @@ public final class RestoreRules {
         || event instanceof CatalogEvent.MultiShardReshardingStarted;
   }
 
-  private static Optional<CollectionEntry> current(
-      CatalogState state, CatalogCommand.AdvanceRestore advance) {
-    return state
-        .collection(advance.collection())
-        .filter(entry ->
-            entry.runningRestore().filter(now -> now.since() == advance.since()).isPresent());
+  private static @Nullable CollectionEntry current(
+      CatalogDraft draft, CatalogCommand.AdvanceRestore advance) {
+    var entry = draft.state().collection(advance.collection());
+    var restore = entry.flatMap(CollectionEntry::runningRestore).orElse(null);
+    return restore != null && restore.since() == advance.since() ? entry.orElseThrow() : null;
   }
 
   /**
-   * Returns the event for a step. One that only reports an error does not fence the current step.
+   * Moves to a step. One that only reports an error does not fence the current step.
    *
    * @param missing {@code null} if the same shards are missing as before
    */
-  private static CatalogEvent changed(
-      long index,
+  private static void setStep(
+      CatalogDraft draft,
       CollectionEntry entry,
       RestoreEntry.Step next,
       @Nullable Rejection error,
@@ -391,10 +347,8 @@ public final class RestoreRules {
           case PREPARING, COPYING, INSTALLING, REPLAYING, REPLICATING -> true;
           case FINISHED, ABORTED -> false;
         };
-    long since = next.equals(now.step()) ? now.since() : index;
-    return new CatalogEvent.RestoreChanged(
-        index,
-        entry.name(),
+    long since = next.equals(now.step()) ? now.since() : draft.next();
+    var restore =
         new RestoreEntry(
             now.job(),
             next,
@@ -405,6 +359,7 @@ public final class RestoreRules {
             error,
             now.newShards(),
             now.keepsClosed(),
-            Objects.requireNonNullElse(missing, now.missing())));
+            Objects.requireNonNullElse(missing, now.missing()));
+    draft.add(new CatalogEvent.RestoreChanged(draft.next(), entry.name(), restore));
   }
 }

@@ -8,7 +8,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionParams;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,11 +27,11 @@ import java.util.UUID;
  */
 public final class ShardKeyPlacementRules {
   private final CatalogState state;
-  private final List<CatalogEvent> events;
+  private final CatalogDraft draft;
 
   private ShardKeyPlacementRules(CatalogState state, List<CatalogEvent> events) {
     this.state = state;
-    this.events = new ArrayList<>(events);
+    this.draft = new CatalogDraft(state, events);
   }
 
   /** Returns the decision plus the events that store or remove placements. */
@@ -40,7 +39,7 @@ public final class ShardKeyPlacementRules {
       CatalogState state, CatalogCommand command, CatalogCommandDecision decision) {
     var rules = new ShardKeyPlacementRules(state, decision.events());
     decision.events().forEach(event -> rules.follow(command, event));
-    return new CatalogCommandDecision(rules.events, decision.result(), decision.rejection());
+    return decision.with(rules.draft.events());
   }
 
   private void follow(CatalogCommand command, CatalogEvent event) {
@@ -51,20 +50,23 @@ public final class ShardKeyPlacementRules {
       // A fork drops keys of a collection that it has only just created, and adds them again.
       state.resolve(name).ifPresent(entry -> put(entry, key, ShardKeyPlacement.ANY));
     } else if (event instanceof CatalogEvent.CollectionDeleted(_, var name)) {
-      state.resolve(name).ifPresent(entry -> stored(entry.uuid()).keySet().forEach(this::remove));
+      state
+          .resolve(name)
+          .ifPresent(entry -> stored(entry.uuid()).forEach((key, _) -> draft.setKey(key, null)));
     } else if (event instanceof CatalogEvent.CollectionForked forked) {
       copy(entry(forked.source()).uuid(), forked.uuid());
     } else if (event instanceof CatalogEvent.TransferFinished(_, var name, var number)) {
-      entry(name).transfers().stream()
-          .filter(transfer -> transfer.number() == number && transfer.requested())
-          .forEach(transfer -> follow(entry(name), transfer));
+      entry(name)
+          .transfer(number)
+          .filter(TransferEntry::requested)
+          .ifPresent(transfer -> follow(entry(name), transfer));
     } else if (event instanceof CatalogEvent.TransferStarted(_, var name, var drop)
         && drop.from() == drop.to()
         && command instanceof StartTransfer move
         && move.requested()) {
       // A move to a peer that has the shard in sync only drops the source.
-      follow(entry(name), TransferRules.started(0, entry(name), move, false).transfer());
-    } else if (command instanceof StartResharding start && event.equals(events.getFirst())) {
+      follow(entry(name), TransferEntry.startedBy(move, false));
+    } else if (command instanceof StartResharding start && event.index() == state.index() + 1) {
       state.collection(start.collection()).ifPresent(entry -> follow(entry, start));
     }
   }
@@ -128,31 +130,18 @@ public final class ShardKeyPlacementRules {
   private void copy(UUID source, UUID fork) {
     int start = ShardKeyPlacement.prefix(source).length();
     stored(source)
-        .forEach((name, json) -> set(ShardKeyPlacement.prefix(fork) + name.substring(start), json));
+        .forEach((name, json) ->
+            draft.setKey(ShardKeyPlacement.prefix(fork) + name.substring(start), json));
   }
 
   private SortedMap<String, String> stored(UUID collection) {
-    var prefix = ShardKeyPlacement.prefix(collection);
-    return state.keys().subMap(prefix, prefix + Character.MAX_VALUE);
+    return state.keysBelow(ShardKeyPlacement.prefix(collection));
   }
 
   private void put(CollectionEntry entry, ShardKey key, ShardKeyPlacement placement) {
-    if (placement.equals(ShardKeyPlacement.of(state, entry.uuid(), key))) {
-      return;
+    if (!placement.equals(ShardKeyPlacement.of(state, entry.uuid(), key))) {
+      var json = placement.equals(ShardKeyPlacement.ANY) ? null : placement.toJson();
+      draft.setKey(ShardKeyPlacement.name(entry.uuid(), key), json);
     }
-    var name = ShardKeyPlacement.name(entry.uuid(), key);
-    if (placement.equals(ShardKeyPlacement.ANY)) {
-      remove(name);
-    } else {
-      set(name, placement.toJson());
-    }
-  }
-
-  private void set(String name, String json) {
-    events.add(new CatalogEvent.KeySet(TransferRules.next(state, events), name, json));
-  }
-
-  private void remove(String name) {
-    events.add(new CatalogEvent.KeyRemoved(TransferRules.next(state, events), name));
   }
 }

@@ -1,13 +1,17 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+import static io.sampo.cluster.control.catalog.CatalogDraft.check;
+
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateShardKey;
 import io.sampo.cluster.control.catalog.CatalogCommand.DropShardKey;
 import io.sampo.cluster.control.catalog.CatalogEvent.ShardKeyCreated;
 import io.sampo.cluster.control.catalog.CatalogEvent.ShardKeyDropped;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -65,61 +69,39 @@ public final class ShardKeyRules {
     return new Rejection.BadRequest("Shard Key cannot be created with Auto sharding method");
   }
 
-  static CatalogCommandDecision create(CatalogState state, CreateShardKey create) {
-    var found = state.resolve(create.collection());
-    if (found.isEmpty()) {
-      return CatalogCommandDecision.reject(Rejection.NotFound.collection(create.collection()));
+  static void create(CatalogDraft draft, CreateShardKey create) {
+    var entry = draft.state().require(create.collection());
+    check(validateCreate(entry, create.key()));
+    if (create.initial() != ReplicaState.INITIALIZING) {
+      check(validateInitialState(create.initial()));
     }
-    var entry = found.get();
-    var rejection =
-        validateCreate(entry, create.key())
-            .or(() ->
-                create.initial() == ReplicaState.INITIALIZING
-                    ? Optional.empty()
-                    : validateInitialState(create.initial()));
-    if (rejection.isPresent()) {
-      return CatalogCommandDecision.reject(rejection.get());
-    }
-    if (create.placement().isEmpty()
-        || create.placement().stream().anyMatch(peers -> peers.isEmpty())) {
-      return CatalogCommandDecision.reject(emptyPlacement(create.key()));
+    if (create.placement().isEmpty() || create.placement().stream().anyMatch(List::isEmpty)) {
+      throw new RejectedException(emptyPlacement(create.key()));
     }
     var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
     for (var peers : create.placement()) {
-      var replicas = new HashMap<Long, ReplicaState>();
-      peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
-      shards.put(entry.lastKeyed() + shards.size() + 1, replicas);
+      int shard = entry.lastKeyed() + shards.size() + 1;
+      shards.put(shard, CatalogStateMachine.replicas(peers, create.initial()));
     }
-    var created = new ShardKeyCreated(state.index() + 1, entry.name(), create.key(), shards);
-    var restore = entry.runningRestore().filter(running -> create.restored() && !running.created());
-    return restore.isEmpty()
-        ? CatalogCommandDecision.accept(true, created)
-        : CatalogCommandDecision.accept(
-            true,
-            created,
-            new CatalogEvent.RestoreChanged(
-                state.index() + 2,
-                entry.name(),
-                restore.get().withNewShards(shards.firstKey(), shards.lastKey())));
+    draft.add(new ShardKeyCreated(draft.next(), entry.name(), create.key(), shards));
+    var restore = entry.runningRestore().orElse(null);
+    if (restore != null && create.restored() && !restore.created()) {
+      var extended = restore.withNewShards(shards.firstKey(), shards.lastKey());
+      draft.add(new CatalogEvent.RestoreChanged(draft.next(), entry.name(), extended));
+    }
   }
 
-  static CatalogCommandDecision drop(CatalogState state, DropShardKey drop) {
-    var found = state.resolve(drop.collection());
-    if (found.isEmpty()) {
-      return CatalogCommandDecision.reject(Rejection.NotFound.collection(drop.collection()));
-    }
-    var entry = found.get();
+  static void drop(CatalogDraft draft, DropShardKey drop) {
+    var entry = draft.state().require(drop.collection());
     if (!entry.isKeyed()) {
-      return CatalogCommandDecision.reject(automatic());
+      throw new RejectedException(automatic());
     }
     if (entry.key(drop.key()).isEmpty()) {
-      return CatalogCommandDecision.reject(
-          new Rejection.BadRequest(
-              "Sharding key %s does not exist for collection %s"
-                  .formatted(drop.key().shown(), entry.name())));
+      throw badRequest(
+          "Sharding key %s does not exist for collection %s"
+              .formatted(drop.key().shown(), entry.name()));
     }
-    var events = UndoRules.keep(state, entry, drop.key(), drop.keptFrom());
-    events.add(new ShardKeyDropped(TransferRules.next(state, events), entry.name(), drop.key()));
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    UndoRules.keep(draft, entry, drop.key(), drop.keptFrom());
+    draft.add(new ShardKeyDropped(draft.next(), entry.name(), drop.key()));
   }
 }

@@ -4,14 +4,14 @@ import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.storage.hash.SipHash;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.BiFunction;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Decides a standby's own commands, and keeps all others from changing what it follows. */
@@ -70,23 +70,24 @@ public final class StandbyRules {
   }
 
   /** Decides the commands in order, or rejects them all. */
-  static CatalogCommandDecision decide(
-      CatalogState state,
+  static void change(
+      CatalogDraft draft,
       CatalogCommand.ChangeStandby change,
-      BiFunction<CatalogState, CatalogCommand, CatalogCommandDecision> decideOne) {
+      BiConsumer<CatalogDraft, CatalogCommand> rule) {
+    var state = draft.state();
     var following = change.following();
     if (!Objects.equals(change.link(), StandbyKey.LINK.get(state).orElse(null))
         || (following != null && writerTerm(state, following) != change.term())) {
-      return CatalogCommandDecision.reject(
+      throw new RejectedException(
           new Rejection.ShardUnavailable("the state of the standby has just changed; try again"));
     }
-    return BatchRules.inOrder(
-        state,
+    draft.addAll(
         change.commands(),
-        (now, command) ->
-            replacesRetention(now, command)
-                ? CatalogCommandDecision.accept(true)
-                : decideOne.apply(now, command));
+        (step, command) -> {
+          if (!replacesRetention(step.state(), command)) {
+            rule.accept(step, command);
+          }
+        });
   }
 
   /** A client may have set its own {@code sampo_changes} since the standby found none. */
@@ -98,16 +99,12 @@ public final class StandbyRules {
             .isPresent();
   }
 
-  static CatalogCommandDecision mirror(CatalogState state, CatalogCommand.MirrorConfig mirror) {
-    var entry = state.collection(mirror.collection()).orElse(null);
-    if (entry == null) {
-      return TransferRules.gone();
-    }
+  static void mirror(CatalogDraft draft, CatalogCommand.MirrorConfig mirror) {
+    var entry = draft.collection(mirror.collection());
     var config = StandbyConfigs.mirrored(mirror.source(), entry.config());
-    return config.equals(entry.config())
-        ? CatalogCommandDecision.accept(false)
-        : CatalogCommandDecision.accept(
-            true, new CatalogEvent.CollectionReconfigured(state.index() + 1, entry.name(), config));
+    if (!config.equals(entry.config())) {
+      draft.add(new CatalogEvent.CollectionReconfigured(draft.next(), entry.name(), config));
+    }
   }
 
   /** Rejects a client's change of a read-only collection, and drops the keys of a deleted one. */
@@ -128,14 +125,14 @@ public final class StandbyRules {
       return decision;
     }
     var id = CatalogStateMachine.entry(state, name).uuid();
-    var events = new ArrayList<>(decision.events());
+    var draft = new CatalogDraft(state, decision.events());
     for (var key :
         List.of(StandbyKey.role(id), StandbyKey.checkpoint(id), StandbyKey.switchover(id))) {
       if (state.keys().containsKey(key.name())) {
-        events.add(new CatalogEvent.KeyRemoved(TransferRules.next(state, events), key.name()));
+        draft.setKey(key.name(), null);
       }
     }
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    return decision.with(draft.events());
   }
 
   /** Such a collection would take writes that never reach the new primary. */

@@ -39,6 +39,26 @@ public record TransferEntry(
     this(number, shard, from, to, sync, method, null, null, false, false);
   }
 
+  /** Returns the transfer that a command asks for, without a number. */
+  static TransferEntry startedBy(CatalogCommand.StartTransfer start, boolean replaces) {
+    return new TransferEntry(
+        0,
+        start.shard().value(),
+        start.from().value(),
+        start.to().value(),
+        start.sync(),
+        start.method(),
+        null,
+        null,
+        replaces,
+        start.requested());
+  }
+
+  /** Returns a transfer between the same replicas of one shard. */
+  TransferEntry restarted(long index, TransferMethod by) {
+    return new TransferEntry(index, shard, from, to, sync, by, null, null, replaces, requested);
+  }
+
   /** Converts this entry to the input of a transfer actor. */
   public Transfer of(CollectionEntry entry) {
     var into = toShard;
@@ -64,6 +84,10 @@ public record TransferEntry(
   /** Returns the shard of the target replica. */
   public int target() {
     return toShard == null ? shard : toShard;
+  }
+
+  boolean touches(ShardId otherShard, PeerId peer) {
+    return touches(otherShard.value(), peer.value());
   }
 
   /** Returns true if the peer's replica of that shard is the source or the target. */

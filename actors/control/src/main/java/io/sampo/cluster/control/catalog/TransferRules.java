@@ -1,12 +1,13 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.FinishTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.OpenTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReplaceTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
-import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
@@ -14,20 +15,17 @@ import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
-/// Decides the catalog's commands about shard transfers, and applies their events. Pure. The rules
-/// for other commands share its helpers, such as {@link #next}.
+/// Decides the catalog's commands about shard transfers, and applies their events. Pure.
 ///
 /// ## Terms
 ///
@@ -74,307 +72,206 @@ import java.util.UUID;
 final class TransferRules {
   private TransferRules() {}
 
-  /** Adds events that abort every transfer from or to the replica. */
-  static void abortAll(
-      CatalogState state,
-      CollectionEntry entry,
-      ShardId shard,
-      PeerId peer,
-      List<CatalogEvent> events) {
+  /** Aborts the collection's transfers that match. */
+  static void abortAll(CatalogDraft draft, CollectionEntry entry, Predicate<TransferEntry> which) {
     for (var transfer : entry.transfers()) {
-      if (transfer.touches(shard.value(), peer.value())) {
-        addAbort(state, entry, transfer, events);
-      }
-    }
-  }
-
-  /**
-   * Adds the events that abort a transfer. {@link TransferAborted} removes the target of a move, so
-   * a replica that existed before the move is put back as Dead.
-   */
-  static void addAbort(
-      CatalogState state,
-      CollectionEntry entry,
-      TransferEntry transfer,
-      List<CatalogEvent> events) {
-    assert entry.transfers().contains(transfer) : transfer + " is not running";
-    events.add(new TransferAborted(next(state, events), entry.name(), transfer.number()));
-    if (transfer.replaces()) {
-      events.add(targetIsDead(next(state, events), entry, transfer));
-    }
-  }
-
-  /**
-   * Returns the catalog index for the next event, counting the still uncommitted {@code events}.
-   */
-  static long next(CatalogState state, List<CatalogEvent> events) {
-    assert events.isEmpty() || events.getLast().index() == state.index() + events.size()
-        : "the events do not follow catalog index " + state.index() + ": " + events;
-    return state.index() + events.size() + 1;
-  }
-
-  /** Returns a replica set that has only the shard's committed states, as seen by no peer. */
-  static ReplicaSet set(CollectionEntry entry, ShardId shard) {
-    var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
-    entry
-        .shards()
-        .getOrDefault(shard.value(), Map.of())
-        .forEach((peer, replica) -> states.put(new PeerId(peer), replica));
-    return new ReplicaSet(new PeerId(0), states, Set.of(), 1);
-  }
-
-  static CatalogCommandDecision start(CatalogState state, StartTransfer start) {
-    var found = state.collection(start.collection());
-    if (found.isEmpty()) {
-      return gone();
-    }
-    var entry = found.get();
-    var shard = start.shard();
-    if (!entry.shards().containsKey(shard.value())) {
-      return reject("Shard %s of %s does not exist".formatted(shard, entry.name()));
-    }
-    if (entry.stateAt(start.from(), shard).filter(ReplicaState::mayBeSource).isEmpty()) {
-      return reject("Shard %s is not active on peer %s".formatted(shard, start.from()));
-    }
-    for (var other : entry.transfers()) {
-      if (other.touches(shard.value(), start.from().value())
-          || other.touches(shard.value(), start.to().value())) {
-        return reject(
-            "Shard %s is already involved in transfer %d -> %d"
-                .formatted(shard, other.from(), other.to()));
-      }
-    }
-    if (start.from().equals(start.to())) {
-      return reject("Shard %s cannot be transferred to its own peer".formatted(shard));
-    }
-    assert !ReplicaRoutingAndConsistencyRules.isLastSource(set(entry, shard), start.to())
-        : start + " would overwrite the last source";
-    var target = entry.stateAt(start.to(), shard);
-    if (target.filter(ReplicaState::isActive).isPresent()) {
-      return startOverInSyncReplica(state, entry, start);
-    }
-    return CatalogCommandDecision.accept(
-        true, started(state.index() + 1, entry, start, !start.sync() && target.isPresent()));
-  }
-
-  /**
-   * Decides a transfer whose target is in sync, without emptying that target: the source may fail
-   * at any moment, and the target would then have the last whole copy.
-   */
-  private static CatalogCommandDecision startOverInSyncReplica(
-      CatalogState state, CollectionEntry entry, StartTransfer start) {
-    if (!start.sync()) {
-      return ReplicaCommandRules.drop(
-          state, new CatalogCommand.DropReplica(entry.uuid(), start.shard(), start.from()));
-    }
-    // A stream of records begins by emptying the target, while files are replaced atomically.
-    var method =
-        start.method() == TransferMethod.STREAM_RECORDS ? TransferMethod.SNAPSHOT : start.method();
-    var copy =
-        new StartTransfer(
-            entry.uuid(), start.shard(), start.from(), start.to(), true, method, start.requested());
-    return CatalogCommandDecision.accept(true, started(state.index() + 1, entry, copy, false));
-  }
-
-  /**
-   * Adds the events that mark the targets of a removed peer's transfers Dead. Its removal ends
-   * these transfers, and nothing else would recover or activate their targets.
-   */
-  static void failTargetsOf(CatalogState state, PeerId removed, List<CatalogEvent> events) {
-    for (var entry : state.busyCollections()) {
-      for (var transfer : entry.transfers()) {
-        if (transfer.from() == removed.value() && transfer.toShard() == null) {
-          events.add(targetIsDead(next(state, events), entry, transfer));
+      if (which.test(transfer)) {
+        draft.add(new TransferAborted(draft.next(), entry.name(), transfer.number()));
+        // That event removes the target of a move, so one that existed before is put back.
+        if (transfer.replaces()) {
+          failTarget(draft, entry, transfer);
         }
       }
     }
   }
 
-  private static CatalogEvent targetIsDead(
-      long index, CollectionEntry entry, TransferEntry transfer) {
-    return new ReplicaStateSet(
-        index, entry.name(), transfer.shard(), transfer.to(), ReplicaState.DEAD);
+  /** Returns true if the shard could not be recovered without the peer's replica. */
+  static boolean isLastSource(CollectionEntry entry, ShardId shard, PeerId peer) {
+    var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
+    entry.replicas(shard).forEach((holder, state) -> states.put(new PeerId(holder), state));
+    var committed = new ReplicaSet(new PeerId(0), states, Set.of(), 1); // as seen by no peer
+    return ReplicaRoutingAndConsistencyRules.isLastSource(committed, peer);
   }
 
-  /** Starts a transfer that copies the points matching a filter into another shard. */
-  static CatalogCommandDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
-    var found = state.collection(copy.collection());
-    if (found.isEmpty()) {
-      return gone();
+  static void start(CatalogDraft draft, StartTransfer start) {
+    var entry = draft.collection(start.collection());
+    var shard = start.shard();
+    if (!entry.hasShard(shard)) {
+      throw badRequest("Shard %s of %s does not exist".formatted(shard, entry.name()));
     }
-    var entry = found.get();
-    if (entry.stateAt(copy.from(), copy.shard()).filter(ReplicaState::mayBeSource).isEmpty()) {
-      return reject("Shard %s is not active on peer %s".formatted(copy.shard(), copy.from()));
+    checkSource(entry, shard, start.from());
+    checkUnused(entry, shard, start.from(), shard, start.to());
+    if (start.from().equals(start.to())) {
+      throw badRequest("Shard %s cannot be transferred to its own peer".formatted(shard));
     }
-    if (entry.stateAt(copy.to(), copy.toShard()).isEmpty()) {
-      return reject("Peer %s has no replica of shard %s".formatted(copy.to(), copy.toShard()));
+    assert !isLastSource(entry, shard, start.to()) : start + " would overwrite the last source";
+    var target = entry.stateAt(start.to(), shard);
+    if (target.filter(ReplicaState::isActive).isEmpty()) {
+      addStart(draft, entry, start, start.method(), !start.sync() && target.isPresent());
+    } else if (start.sync()) {
+      // An in-sync target is never emptied: the source may fail at any moment, and the target would
+      // then have the last whole copy. A stream of records empties it, while files are replaced
+      // atomically.
+      boolean empties = start.method() == TransferMethod.STREAM_RECORDS;
+      addStart(draft, entry, start, empties ? TransferMethod.SNAPSHOT : start.method(), false);
+    } else {
+      ReplicaCommandRules.drop(
+          draft, new CatalogCommand.DropReplica(entry.uuid(), shard, start.from()));
     }
+  }
+
+  private static void checkSource(CollectionEntry entry, ShardId shard, PeerId from) {
+    if (entry.stateAt(from, shard).filter(ReplicaState::mayBeSource).isEmpty()) {
+      throw badRequest("Shard %s is not active on peer %s".formatted(shard, from));
+    }
+  }
+
+  private static void checkUnused(
+      CollectionEntry entry, ShardId shard, PeerId from, ShardId toShard, PeerId to) {
     for (var other : entry.transfers()) {
-      if (other.touches(copy.shard().value(), copy.from().value())
-          || other.touches(copy.toShard().value(), copy.to().value())) {
-        return reject(
+      if (other.touches(shard, from) || other.touches(toShard, to)) {
+        int named = shard.equals(toShard) ? shard.value() : other.shard();
+        throw badRequest(
             "Shard %s is already involved in transfer %d -> %d"
-                .formatted(other.shard(), other.from(), other.to()));
+                .formatted(named, other.from(), other.to()));
       }
     }
-    long index = state.index() + 1;
-    return CatalogCommandDecision.accept(
-        true,
-        new TransferStarted(
-            index,
-            entry.name(),
-            new TransferEntry(
-                index,
-                copy.shard().value(),
-                copy.from().value(),
-                copy.to().value(),
-                true,
-                TransferMethod.STREAM_RECORDS,
-                copy.toShard().value(),
-                copy.filter(),
-                false,
-                false)));
-  }
-
-  static CatalogCommandDecision gone() {
-    return CatalogCommandDecision.reject(
-        new Rejection.NotFound("there is no such collection any more"));
-  }
-
-  /** Starts a transfer that recovers a Dead replica; rejected if a transfer limit is reached. */
-  static CatalogCommandDecision recover(CatalogState state, RecoverReplica recover) {
-    var entry = state.collection(recover.collection()).orElse(null);
-    if (entry != null
-        && entry
-            .stateAt(recover.to(), recover.shard())
-            .filter(ReplicaState.DEAD::equals)
-            .isEmpty()) {
-      return reject(
-          "The replica of shard %s on peer %s is not dead"
-              .formatted(recover.shard(), recover.to()));
-    }
-    var policy = Objects.requireNonNullElse(recover.policy(), ShardTransferSettings.DEFAULT);
-    if (entry != null && !policy.allows(entry.transfers(), recover.from(), recover.to())) {
-      return reject(
-          "Another transfer of %s from peer %s or to peer %s goes on"
-              .formatted(entry.name(), recover.from(), recover.to()));
-    }
-    return start(
-        state,
-        new StartTransfer(
-            recover.collection(),
-            recover.shard(),
-            recover.from(),
-            recover.to(),
-            true,
-            Objects.requireNonNullElse(policy.method(), TransferMethod.WAL_DELTA)));
-  }
-
-  static TransferStarted started(
-      long index, CollectionEntry entry, StartTransfer start, boolean replaces) {
-    assert !start.method().targetState().isActive() : start + " leaves its target in sync";
-    assert !(replaces && start.sync()) : "only a move replaces a replica: " + start;
-    return new TransferStarted(
-        index,
-        entry.name(),
-        new TransferEntry(
-            index,
-            start.shard().value(),
-            start.from().value(),
-            start.to().value(),
-            start.sync(),
-            start.method(),
-            null,
-            null,
-            replaces,
-            start.requested()));
-  }
-
-  static CatalogCommandDecision reject(String reason) {
-    return CatalogCommandDecision.reject(new Rejection.BadRequest(reason));
-  }
-
-  private record Found(CollectionEntry entry, TransferEntry transfer) {
-    Optional<ReplicaState> target() {
-      return entry.stateAt(new PeerId(transfer.to()), new ShardId(transfer.target()));
-    }
-  }
-
-  private static Optional<Found> find(CatalogState state, UUID collection, long number) {
-    return state
-        .collection(collection)
-        .flatMap(entry ->
-            entry.transfers().stream()
-                .filter(transfer -> transfer.number() == number)
-                .map(transfer -> new Found(entry, transfer))
-                .findFirst());
   }
 
   /**
-   * Returns a successful no-op decision, for a command whose transfer has already ended. This makes
-   * retries idempotent.
+   * Marks the targets of a removed peer's transfers Dead. Its removal ends these transfers, and
+   * nothing else would recover or activate their targets.
    */
-  private static CatalogCommandDecision unknown() {
-    return CatalogCommandDecision.accept(false);
+  static void failTargetsOf(CatalogDraft draft, PeerId removed) {
+    for (var entry : draft.state().busyCollections()) {
+      for (var transfer : entry.transfers()) {
+        if (transfer.from() == removed.value() && transfer.toShard() == null) {
+          failTarget(draft, entry, transfer);
+        }
+      }
+    }
+  }
+
+  private static void failTarget(
+      CatalogDraft draft, CollectionEntry entry, TransferEntry transfer) {
+    draft.setReplica(
+        entry, new ShardId(transfer.shard()), new PeerId(transfer.to()), ReplicaState.DEAD);
+  }
+
+  /** Starts a transfer that copies the points matching a filter into another shard. */
+  static void copyPoints(CatalogDraft draft, CatalogCommand.CopyPoints copy) {
+    var entry = draft.collection(copy.collection());
+    checkSource(entry, copy.shard(), copy.from());
+    if (entry.stateAt(copy.to(), copy.toShard()).isEmpty()) {
+      throw badRequest("Peer %s has no replica of shard %s".formatted(copy.to(), copy.toShard()));
+    }
+    checkUnused(entry, copy.shard(), copy.from(), copy.toShard(), copy.to());
+    var transfer =
+        new TransferEntry(
+            draft.next(),
+            copy.shard().value(),
+            copy.from().value(),
+            copy.to().value(),
+            true,
+            TransferMethod.STREAM_RECORDS,
+            copy.toShard().value(),
+            copy.filter(),
+            false,
+            false);
+    draft.add(new TransferStarted(transfer.number(), entry.name(), transfer));
+  }
+
+  /** Starts a transfer that recovers a Dead replica; rejected if a transfer limit is reached. */
+  static void recover(CatalogDraft draft, RecoverReplica recover) {
+    var entry = draft.collection(recover.collection());
+    var shard = recover.shard();
+    var from = recover.from();
+    var to = recover.to();
+    if (entry.stateAt(to, shard).filter(ReplicaState.DEAD::equals).isEmpty()) {
+      throw badRequest("The replica of shard %s on peer %s is not dead".formatted(shard, to));
+    }
+    var policy = Objects.requireNonNullElse(recover.policy(), ShardTransferSettings.DEFAULT);
+    if (!policy.allows(entry.transfers(), from, to)) {
+      throw badRequest(
+          "Another transfer of %s from peer %s or to peer %s goes on"
+              .formatted(entry.name(), from, to));
+    }
+    var method = Objects.requireNonNullElse(policy.method(), TransferMethod.WAL_DELTA);
+    start(draft, new StartTransfer(entry.uuid(), shard, from, to, true, method));
+  }
+
+  private static void addStart(
+      CatalogDraft draft,
+      CollectionEntry entry,
+      StartTransfer start,
+      TransferMethod method,
+      boolean replaces) {
+    addStart(
+        draft, entry, TransferEntry.startedBy(start, replaces).restarted(draft.next(), method));
+  }
+
+  static void addStart(CatalogDraft draft, CollectionEntry entry, TransferEntry transfer) {
+    assert !transfer.method().targetState().isActive() : transfer + " leaves its target in sync";
+    assert !(transfer.replaces() && transfer.sync())
+        : "only a move replaces a replica: " + transfer;
+    draft.add(new TransferStarted(transfer.number(), entry.name(), transfer));
+  }
+
+  /** Skips a command whose transfer has already ended, which makes retries idempotent. */
+  private static void ifRunning(
+      CatalogDraft draft,
+      UUID collection,
+      long number,
+      BiConsumer<CollectionEntry, TransferEntry> rule) {
+    draft
+        .state()
+        .collection(collection)
+        .ifPresent(entry -> entry.transfer(number).ifPresent(found -> rule.accept(entry, found)));
   }
 
   /** Makes a target in Recovery Partial, so that it receives new writes. */
-  static CatalogCommandDecision open(CatalogState state, OpenTransfer open) {
-    return find(state, open.collection(), open.number())
-        .map(found ->
-            found.target().filter(ReplicaState.RECOVERY::equals).isPresent()
-                ? CatalogCommandDecision.accept(
-                    true,
-                    new ReplicaStateSet(
-                        state.index() + 1,
-                        found.entry().name(),
-                        found.transfer().shard(),
-                        found.transfer().to(),
-                        ReplicaState.PARTIAL))
-                : CatalogCommandDecision.accept(true))
-        .orElseGet(TransferRules::unknown);
+  static void open(CatalogDraft draft, OpenTransfer open) {
+    ifRunning(
+        draft,
+        open.collection(),
+        open.number(),
+        (entry, transfer) -> {
+          var to = new PeerId(transfer.to());
+          if (entry.stateAt(to, new ShardId(transfer.target())).orElse(null)
+              == ReplicaState.RECOVERY) {
+            draft.setReplica(entry, new ShardId(transfer.shard()), to, ReplicaState.PARTIAL);
+          }
+          draft.confirm();
+        });
   }
 
-  static CatalogCommandDecision finish(CatalogState state, FinishTransfer finish) {
-    return find(state, finish.collection(), finish.number())
-        .map(found ->
-            CatalogCommandDecision.accept(
-                true,
-                new TransferFinished(state.index() + 1, found.entry().name(), finish.number())))
-        .orElseGet(TransferRules::unknown);
+  static void finish(CatalogDraft draft, FinishTransfer finish) {
+    ifRunning(
+        draft,
+        finish.collection(),
+        finish.number(),
+        (entry, _) -> draft.add(new TransferFinished(draft.next(), entry.name(), finish.number())));
   }
 
-  static CatalogCommandDecision abort(CatalogState state, AbortTransfer abort) {
-    return find(state, abort.collection(), abort.number())
-        .map(found -> {
-          var events = new ArrayList<CatalogEvent>();
-          addAbort(state, found.entry(), found.transfer(), events);
-          return new CatalogCommandDecision(events, true, Optional.empty());
-        })
-        .orElseGet(TransferRules::unknown);
+  static void abort(CatalogDraft draft, AbortTransfer abort) {
+    ifRunning(
+        draft,
+        abort.collection(),
+        abort.number(),
+        (entry, transfer) -> abortAll(draft, entry, transfer::equals));
   }
 
   /** Restarts a transfer with another method, and under a new number. */
-  static CatalogCommandDecision replace(CatalogState state, ReplaceTransfer replace) {
-    return find(state, replace.collection(), replace.number())
-        .map(found -> {
-          var old = found.transfer();
+  static void replace(CatalogDraft draft, ReplaceTransfer replace) {
+    ifRunning(
+        draft,
+        replace.collection(),
+        replace.number(),
+        (entry, old) -> {
           assert old.toShard() == null : "a point copy would become a copy of the shard: " + old;
-          var start =
-              new CatalogCommand.StartTransfer(
-                  replace.collection(),
-                  new ShardId(old.shard()),
-                  new PeerId(old.from()),
-                  new PeerId(old.to()),
-                  old.sync(),
-                  replace.method(),
-                  old.requested());
-          return CatalogCommandDecision.accept(
-              true,
-              new TransferAborted(state.index() + 1, found.entry().name(), old.number()),
-              started(state.index() + 2, found.entry(), start, old.replaces()));
-        })
-        .orElseGet(TransferRules::unknown);
+          draft.add(new TransferAborted(draft.next(), entry.name(), old.number()));
+          addStart(draft, entry, old.restarted(draft.next(), replace.method()));
+        });
   }
 
   static CollectionEntry started(CollectionEntry entry, TransferEntry transfer) {
@@ -422,9 +319,8 @@ final class TransferRules {
   }
 
   private static TransferEntry transfer(CollectionEntry entry, long number) {
-    return entry.transfers().stream()
-        .filter(transfer -> transfer.number() == number)
-        .findFirst()
+    return entry
+        .transfer(number)
         .orElseThrow(() -> new IllegalStateException("the history knows no transfer " + number));
   }
 

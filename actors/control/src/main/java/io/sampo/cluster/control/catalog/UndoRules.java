@@ -1,10 +1,13 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.cluster.control.catalog.CatalogDraft.check;
+
 import io.sampo.cluster.control.catalog.CatalogCommand.RestoreDeleted;
 import io.sampo.cluster.control.catalog.CatalogEvent.DeletionKept;
 import io.sampo.cluster.control.catalog.CatalogEvent.DeletionUndone;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -14,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +37,9 @@ public final class UndoRules {
         "Deletion " + id + " is unknown, or its files are no longer kept");
   }
 
-  /** Returns the events that keep what is about to be deleted, and that purge the oldest for it. */
-  static List<CatalogEvent> keep(
-      CatalogState state, CollectionEntry entry, @Nullable ShardKey key, long millis) {
-    var events = new ArrayList<CatalogEvent>();
+  /** Keeps what is about to be deleted, and purges the oldest for it. */
+  static void keep(CatalogDraft draft, CollectionEntry entry, @Nullable ShardKey key, long millis) {
+    var state = draft.state();
     var unfilled = key == null ? RestoreRules.unfilled(entry) : RestoreRules.unfilled(entry, key);
     if (millis != 0 && unfilled.isEmpty()) {
       int count = 1;
@@ -46,12 +47,11 @@ public final class UndoRules {
       for (var kept : KeptDeletion.in(state)) {
         chars += state.keys().getOrDefault(kept.definitionKey(), "").length();
         if (++count > MAX_KEPT || chars > MAX_CHARS) {
-          purge(state, kept, events);
+          purge(draft, kept);
         }
       }
-      events.add(new DeletionKept(TransferRules.next(state, events), entry.name(), key, millis));
+      draft.add(new DeletionKept(draft.next(), entry.name(), key, millis));
     }
-    return events;
   }
 
   static CatalogState apply(CatalogState state, DeletionKept event) {
@@ -117,59 +117,45 @@ public final class UndoRules {
         : now.withResharding(null, 0).withoutShards(resharding.shards(), resharding.key());
   }
 
-  static CatalogCommandDecision purge(CatalogState state, List<Long> ids) {
-    var events = new ArrayList<CatalogEvent>();
-    KeptDeletion.in(state).stream()
+  static void purge(CatalogDraft draft, List<Long> ids) {
+    KeptDeletion.in(draft.state()).stream()
         .filter(kept -> ids.contains(kept.id()))
-        .forEach(kept -> purge(state, kept, events));
-    return new CatalogCommandDecision(events, !events.isEmpty(), Optional.empty());
+        .forEach(kept -> purge(draft, kept));
   }
 
-  private static void purge(CatalogState state, KeptDeletion kept, List<CatalogEvent> events) {
-    events.add(new CatalogEvent.KeyRemoved(TransferRules.next(state, events), kept.ownKey()));
-    events.add(
-        new CatalogEvent.KeyRemoved(TransferRules.next(state, events), kept.definitionKey()));
+  private static void purge(CatalogDraft draft, KeptDeletion kept) {
+    draft.setKey(kept.ownKey(), null);
+    draft.setKey(kept.definitionKey(), null);
   }
 
-  static CatalogCommandDecision start(
-      CatalogState state,
-      RestoreDeleted start,
-      Function<CatalogCommand, CatalogCommandDecision> decide) {
-    var kept = KeptDeletion.find(state, start.deletion()).orElse(null);
-    if (kept == null) {
-      return CatalogCommandDecision.reject(notKept(start.deletion()));
-    }
+  private static KeptDeletion require(CatalogState state, long id) {
+    return KeptDeletion.find(state, id).orElseThrow(() -> new RejectedException(notKept(id)));
+  }
+
+  static void start(CatalogDraft draft, RestoreDeleted start, long maxCollections) {
+    var state = draft.state();
+    var kept = require(state, start.deletion());
     var source = kept.entry(state);
     var into = state.collection(start.uuid()).orElse(null);
-    var creation =
-        new CatalogCommand.CreateCollection(
-            start.name(), start.uuid(), source.config(), Map.of(), ReplicaState.PARTIAL);
-    var rejection = into == null ? decide.apply(creation).rejection() : validate(into, source);
-    rejection = rejection.or(() -> validateHolders(source, start.peers()));
-    if (rejection.isPresent()) {
-      return CatalogCommandDecision.reject(rejection.get());
+    var added = new ArrayList<RestoreEntry.ShardRange>();
+    if (into == null) {
+      CatalogStateMachine.checkCreation(state, start.name(), source.config(), maxCollections);
+    } else {
+      checkFit(into, source);
+      added.add(new RestoreEntry.ShardRange(kept.shards().getFirst(), kept.shards().getFirst()));
     }
-    long since = state.index() + 2;
-    var job =
-        new RestoreEntry.Job(
-            start.job(),
-            new RestoreEntry.Source.Fork(kept.uuid(), kept.collection(), kept.id()),
-            0,
-            1);
+    check(validateHolders(source, start.peers()));
+    draft.add(
+        new DeletionUndone(draft.next(), kept.id(), start.name(), start.uuid(), start.peers()));
+    long since = draft.next();
+    var fork = new RestoreEntry.Source.Fork(kept.uuid(), kept.collection(), kept.id());
+    var job = new RestoreEntry.Job(start.job(), fork);
     var step = new RestoreEntry.Step(start.peer(), RestoreStage.COPYING, 0, source.shards().size());
-    var added =
-        into == null
-            ? List.<RestoreEntry.ShardRange>of()
-            : List.of(
-                new RestoreEntry.ShardRange(kept.shards().getFirst(), kept.shards().getFirst()));
     boolean creates = into == null;
     var missing = RestoreRules.missing(source);
     var restore =
         new RestoreEntry(job, step, since, since, creates, true, null, added, creates, missing);
-    return CatalogCommandDecision.accept(
-        true,
-        new DeletionUndone(since - 1, kept.id(), start.name(), start.uuid(), start.peers()),
-        new CatalogEvent.RestoreChanged(since, start.name(), restore));
+    draft.add(new CatalogEvent.RestoreChanged(since, start.name(), restore));
   }
 
   /** Rejects the restore of what was deleted if these peers lack the files of a shard. */
@@ -200,18 +186,20 @@ public final class UndoRules {
    * A key keeps its shard ids, which define its hash ring, and its files refer to the versions of
    * its collection's vectors. So it fits only that collection, which may have been restored itself.
    */
-  private static Optional<Rejection> validate(CollectionEntry into, CollectionEntry source) {
+  private static void checkFit(CollectionEntry into, CollectionEntry source) {
     if (!Objects.equals(
             into.config().params().createdMicros(), source.config().params().createdMicros())
         || source.shardIds().stream().anyMatch(into::hasShard)) {
-      return Optional.of(
+      throw new RejectedException(
           new Rejection.AlreadyExists(
               "Collection `%s` is not the one that had the shard key; restore the key under another name"
                   .formatted(into.name())));
     }
-    return RestoreRules.unfinished(into)
-        .or(() -> Optional.ofNullable(into.resharding()).map(_ -> RestoreRules.resharding(into)))
-        .or(() -> ShardKeyRules.validateCreate(into, source.keys().getFirst().key()));
+    check(RestoreRules.unfinished(into));
+    if (into.resharding() != null) {
+      throw new RejectedException(RestoreRules.resharding(into));
+    }
+    check(ShardKeyRules.validateCreate(into, source.keys().getFirst().key()));
   }
 
   /** Returns the replicas of a shard on these peers: Partial if their files count, or else Dead. */
@@ -267,26 +255,19 @@ public final class UndoRules {
    * Adds the events that follow the activation of the restored replicas. A resharding is taken up
    * where it only has to delete points from the shards that do not own them.
    */
-  static void finish(
-      CatalogState state, CollectionEntry entry, KeptDeletion kept, List<CatalogEvent> events) {
-    var source = kept.entry(state);
+  static void finish(CatalogDraft draft, CollectionEntry entry, long deletion) {
+    var kept = require(draft.state(), deletion);
+    var source = kept.entry(draft.state());
     for (var shard : source.shardIds()) {
       if (ShardKeyProperties.awaitsPoints(source, shard)) {
         entry
             .holders(shard, ReplicaState.PARTIAL::equals)
-            .forEach(peer ->
-                events.add(
-                    new CatalogEvent.ReplicaStateSet(
-                        TransferRules.next(state, events),
-                        entry.name(),
-                        shard.value(),
-                        peer.value(),
-                        ReplicaState.PARTIAL)));
+            .forEach(peer -> draft.setReplica(entry, shard, peer, ReplicaState.PARTIAL));
       }
     }
     var was = source.resharding();
     if (was != null) {
-      long index = TransferRules.next(state, events);
+      long index = draft.next();
       var stage = was.up() ? ReshardingStage.READ_HASH_RING_COMMITTED : ReshardingStage.ABORTING;
       var resumed =
           new ReshardingEntry(
@@ -299,11 +280,11 @@ public final class UndoRules {
               stage,
               index,
               was.furtherShards());
-      events.add(
+      draft.add(
           new CatalogEvent.MultiShardReshardingStarted(index, entry.name(), resumed, Map.of()));
     }
     if (entry.name().equals(source.name())) {
-      purge(state, kept, events);
+      purge(draft, kept);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +43,7 @@ public final class VolumeRules {
               ? keys(after, Arrivals.PREFIX)
               : affectedArrivals(before, after));
     }
-    return new CatalogCommandDecision(rules.events, decision.result(), decision.rejection());
+    return decision.with(rules.events);
   }
 
   private void remember(Deletion deletion) {
@@ -52,7 +51,7 @@ public final class VolumeRules {
     if (recorded.size() >= Deletion.MAX_RECORDED) {
       add(new CatalogEvent.KeyRemoved(next(), recorded.iterator().next()));
     }
-    var json = new String(CatalogCodec.write(deletion, Deletion.class), StandardCharsets.UTF_8);
+    var json = CatalogCodec.text(deletion);
     add(new CatalogEvent.KeySet(next(), Deletion.PREFIX + "%016x".formatted(next()), json));
     if (deletion.coversCollection()) {
       PossibleLoss.keys(state, deletion.collection()).stream()
@@ -106,7 +105,7 @@ public final class VolumeRules {
   }
 
   static Set<String> keys(CatalogState state, String prefix) {
-    return state.keys().subMap(prefix, prefix + Character.MAX_VALUE).keySet();
+    return state.keysBelow(prefix).keySet();
   }
 
   private long next() {

@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
@@ -16,7 +17,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -127,9 +127,7 @@ public final class Coordinator
   private final Clocks clocks;
   private final Optional<TransferActorManager<Command>> transfers;
   private final Optional<CollectionSupervisorKeepAlive> supervisors;
-  private final Optional<TransferMetrics> metrics;
-  private final boolean isClustered;
-  private final Predicate<PeerId> reachable;
+  private final Optional<Helpers> helpers;
   private final long maxCollections;
   private CommandHistory history = new CommandHistory(RecentCommandOutcomes.NONE);
 
@@ -166,9 +164,7 @@ public final class Coordinator
     this.transfers = helpers.map(found -> new TransferActorManager<>(context, found.transfers()));
     this.supervisors =
         helpers.map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
-    this.metrics = helpers.map(Helpers::metrics);
-    this.isClustered = helpers.isPresent();
-    this.reachable = helpers.map(Helpers::reachable).orElse(_ -> true);
+    this.helpers = helpers;
     this.maxCollections = maxCollections;
   }
 
@@ -258,7 +254,7 @@ public final class Coordinator
           assert history.outcomeOf(request).equals(Optional.of(change.outcome()))
               : "a retry of " + request.id() + " would get another outcome";
           execute.replyTo().tell(new Response(change.outcome(), next.index()));
-          metrics.ifPresent(counts -> counts.count(state, change.events()));
+          helpers.ifPresent(found -> found.metrics().count(state, change.events()));
           follow(next);
         });
   }
@@ -276,22 +272,20 @@ public final class Coordinator
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
     var command = request.command();
-    var decision =
-        LastReplicaRule.guard(
-            state, command, CatalogStateMachine.decide(state, command, maxCollections), reachable);
-    if (isClustered) {
+    var decision = CatalogStateMachine.decide(state, command, maxCollections);
+    var reachable = helpers.map(Helpers::reachable).orElse(_ -> true);
+    decision = LastReplicaRule.guard(state, command, decision, reachable);
+    if (helpers.isPresent()) {
       var cluster = RaftJournalExtension.of(context.getSystem()).state();
       decision = PeerRemovalRules.guard(state, cluster.peers(), decision);
       decision = ListenerRules.addReplicas(state, command, decision, cluster.peers()::stays);
     }
     decision = ShardKeyPlacementRules.record(state, command, decision);
     decision = VolumeRules.record(state, decision);
-    var change =
-        VectorVersionRules.record(
-            state, ReshardingReplicaStateRules.align(state, decision).change(request.id()));
+    decision = ReshardingReplicaStateRules.align(state, decision);
+    var change = VectorVersionRules.record(state, decision.change(request.id()));
     return MetadataChangeLimits.rejection(state, command, change)
-        .map(rejection ->
-            new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))
+        .map(rejection -> CatalogCommandDecision.reject(rejection).change(request.id()))
         .orElse(change);
   }
 }

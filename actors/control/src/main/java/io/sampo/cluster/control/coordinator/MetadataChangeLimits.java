@@ -120,50 +120,20 @@ final class MetadataChangeLimits {
   }
 
   private static String errorSubject(CatalogCommand command) {
-    return switch (command) {
-      case CatalogCommand.CreateCollection create ->
-          "The definition of collection `" + create.name() + "`, with its metadata, is";
-      case CatalogCommand.UpdateCollection update ->
-          "The change of collection `" + update.name() + "` is";
-      case CatalogCommand.ChangeAliases(var actions) ->
-          "The list of " + actions.size() + " changes of aliases is";
-      case CatalogCommand.SetKey set -> "The value of metadata key `" + set.key() + "` is";
-      case CatalogCommand.CreateShardKey create ->
-          "The placement of shard key " + create.key() + " is";
-      case CatalogCommand.DeleteCollection _,
-          CatalogCommand.RestoreDeleted _,
-          CatalogCommand.PurgeDeleted _,
-          CatalogCommand.CreateIndex _,
-          CatalogCommand.DropIndex _,
-          CatalogCommand.CreateVector _,
-          CatalogCommand.DropVector _,
-          CatalogCommand.DropShardKey _,
-          CatalogCommand.SetReplicaStates _,
-          CatalogCommand.DeclareDead _,
-          CatalogCommand.ClaimLeadership _,
-          CatalogCommand.StartTransfer _,
-          CatalogCommand.RecoverReplica _,
-          CatalogCommand.CopyPoints _,
-          CatalogCommand.OpenTransfer _,
-          CatalogCommand.FinishTransfer _,
-          CatalogCommand.AbortTransfer _,
-          CatalogCommand.ReplaceTransfer _,
-          CatalogCommand.Batch _,
-          CatalogCommand.ChangeStandby _,
-          CatalogCommand.MirrorConfig _,
-          CatalogCommand.StartResharding _,
-          CatalogCommand.AdvanceResharding _,
-          CatalogCommand.EndResharding _,
-          CatalogCommand.AbortResharding _,
-          CatalogCommand.StartRestore _,
-          CatalogCommand.AdvanceRestore _,
-          CatalogCommand.AbortRestore _,
-          CatalogCommand.StartFork _,
-          CatalogCommand.DropReplica _,
-          CatalogCommand.ReviveShard _,
-          CatalogCommand.ReplacePeer _,
-          CatalogCommand.RemovePeer _ ->
-          "This change of the cluster's metadata is";
-    };
+    if (command instanceof CatalogCommand.CreateCollection create) {
+      return "The definition of collection `" + create.name() + "`, with its metadata, is";
+    }
+    if (command instanceof CatalogCommand.UpdateCollection update) {
+      return "The change of collection `" + update.name() + "` is";
+    }
+    if (command instanceof CatalogCommand.ChangeAliases(var actions)) {
+      return "The list of " + actions.size() + " changes of aliases is";
+    }
+    if (command instanceof CatalogCommand.SetKey set) {
+      return "The value of metadata key `" + set.key() + "` is";
+    }
+    return command instanceof CatalogCommand.CreateShardKey create
+        ? "The placement of shard key " + create.key() + " is"
+        : "This change of the cluster's metadata is";
   }
 }

@@ -27,7 +27,16 @@ import org.jspecify.annotations.Nullable;
  * under one id until the deadline, and completes once the local catalog has the change.
  * Thread-safe.
  */
-public final class MetadataCommandClient {
+public record MetadataCommandClient(
+    RaftGroup group,
+    CoordinatorClient coordinator,
+    ProtocolVersionCheck readers,
+    Catalog catalog,
+    PeerId self,
+    InstantSource clock,
+    Supplier<UUID> ids,
+    Scheduler scheduler,
+    Interceptor interceptor) {
   /** How long a metadata change may take to commit if the caller sets no timeout. */
   public static final Duration DEFAULT_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(10));
 
@@ -45,16 +54,6 @@ public final class MetadataCommandClient {
   private static final String UNKNOWN_OUTCOME =
       "The outcome is unknown: the change may still take effect";
 
-  private final RaftGroup group;
-  private final CoordinatorClient coordinator;
-  private final ProtocolVersionCheck readers;
-  private final Catalog catalog;
-  private final PeerId self;
-  private final InstantSource clock;
-  private final Supplier<UUID> ids;
-  private final Scheduler scheduler;
-  private final Interceptor interceptor;
-
   /** Adds work before or after certain commands. It has to limit its own time. */
   public interface Interceptor {
     CompletionStage<Boolean> around(
@@ -70,27 +69,8 @@ public final class MetadataCommandClient {
       InstantSource clock,
       Supplier<UUID> ids,
       Scheduler scheduler) {
-    this.group = group;
-    this.coordinator = coordinator;
-    this.readers = readers;
-    this.catalog = catalog;
-    this.self = self;
-    this.clock = clock;
-    this.ids = ids;
-    this.scheduler = scheduler;
-    interceptor = (_, send) -> send.get();
-  }
-
-  private MetadataCommandClient(MetadataCommandClient plain, Interceptor interceptor) {
-    group = plain.group;
-    coordinator = plain.coordinator;
-    readers = plain.readers;
-    catalog = plain.catalog;
-    self = plain.self;
-    clock = plain.clock;
-    ids = plain.ids;
-    scheduler = plain.scheduler;
-    this.interceptor = interceptor;
+    this(
+        group, coordinator, readers, catalog, self, clock, ids, scheduler, (_, send) -> send.get());
   }
 
   /**
@@ -111,7 +91,8 @@ public final class MetadataCommandClient {
 
   /** Returns a client that sends each command through {@code around}. */
   public MetadataCommandClient with(Interceptor around) {
-    return new MetadataCommandClient(this, around);
+    return new MetadataCommandClient(
+        group, coordinator, readers, catalog, self, clock, ids, scheduler, around);
   }
 
   private CompletionStage<Boolean> submit(CatalogCommand command, Duration allowed) {

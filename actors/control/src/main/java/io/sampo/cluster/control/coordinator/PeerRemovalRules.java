@@ -40,7 +40,7 @@ public final class PeerRemovalRules {
       }
       var events = new ArrayList<>(decision.events());
       events.set(0, new CatalogEvent.PeerRemovalStarted(index, peer));
-      return new CatalogCommandDecision(events, true, Optional.empty());
+      return decision.with(events);
     }
     if (!decision.events().isEmpty()
         && decision.events().getLast()

@@ -4,19 +4,17 @@ import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.transfer.model.TransferMethod;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import kamon.metric.Counter;
+import kamon.metric.Metric;
 import kamon.metric.MetricBuilding;
 import kamon.tag.TagSet;
 
 /** Counts ended transfers by method and outcome, on the peer that hosts the coordinator. */
 public final class TransferMetrics {
-  private final Map<TransferMethod, Map<Outcome, Counter>> ended =
-      new EnumMap<>(TransferMethod.class);
+  private final Metric.Counter ended;
 
   private enum Outcome {
     FINISHED,
@@ -27,20 +25,20 @@ public final class TransferMetrics {
 
   /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public TransferMetrics(MetricBuilding kamon) {
-    var all =
+    ended =
         kamon.counter(
             "sampo_transfers_total",
             "Shard transfers that ended while this peer ran the coordinator.");
     for (var method : TransferMethod.values()) {
-      var outcomes = new EnumMap<Outcome, Counter>(Outcome.class);
       for (var outcome : Outcome.values()) {
-        var tags =
-            TagSet.of("method", method.label())
-                .withTag("outcome", outcome.name().toLowerCase(Locale.ROOT));
-        outcomes.put(outcome, all.withTags(tags));
+        counter(method, outcome); // so that it is reported from zero
       }
-      ended.put(method, outcomes);
     }
+  }
+
+  private Counter counter(TransferMethod method, Outcome outcome) {
+    var label = outcome.name().toLowerCase(Locale.ROOT);
+    return ended.withTags(TagSet.of("method", method.label()).withTag("outcome", label));
   }
 
   /**
@@ -60,10 +58,8 @@ public final class TransferMetrics {
 
   private static Optional<TransferEntry> transfer(
       CatalogState state, String collection, long number) {
-    return Optional.ofNullable(state.collections().get(collection)).stream()
-        .flatMap(entry -> entry.transfers().stream())
-        .filter(transfer -> transfer.number() == number)
-        .findFirst();
+    return Optional.ofNullable(state.collections().get(collection))
+        .flatMap(entry -> entry.transfer(number));
   }
 
   private static boolean running(TransferEntry ended, List<CatalogEvent> events) {
@@ -76,9 +72,6 @@ public final class TransferMetrics {
   }
 
   private void count(TransferEntry transfer, Outcome outcome) {
-    var counter = ended.getOrDefault(transfer.method(), Map.of()).get(outcome);
-    if (counter != null) {
-      counter.increment();
-    }
+    counter(transfer.method(), outcome).increment();
   }
 }

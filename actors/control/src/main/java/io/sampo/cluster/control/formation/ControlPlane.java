@@ -3,6 +3,11 @@ package io.sampo.cluster.control.formation;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Action;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Observation;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Stage;
+import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PekkoClusterGeneration;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.LeaderPollTimer;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
@@ -114,7 +119,8 @@ public final class ControlPlane<T> implements AutoCloseable {
   public record Dependencies(
       Supplier<ActorSystem<Void>> systems,
       RaftGroup group,
-      PekkoMembershipDecisionStore log,
+      ClusterStateHolder metadata,
+      RaftProposalClient log,
       PeerLivenessTracker liveness,
       Predicate<MemberId> isUnfit,
       BooleanSupplier eligible,
@@ -161,7 +167,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       boolean isApart =
           uid.isPresent()
               && isUp()
-              && StreamSupport.stream(state.getMembers().spliterator(), false)
+              && members()
                   .filter(member -> member.uniqueAddress().longUid() == uid.get())
                   .allMatch(state.getUnreachable()::contains);
       apartSinceNanos = isApart ? Objects.requireNonNullElse(apartSinceNanos, nanos) : null;
@@ -200,12 +206,7 @@ public final class ControlPlane<T> implements AutoCloseable {
    * @param singleton starts the singleton and its proxy in an actor system
    */
   public void start(Function<ActorSystem<Void>, ActorRef<T>> singleton) {
-    Supplier<Hosted<T>> systems =
-        () -> {
-          var system = dependencies.systems().get();
-          return new Hosted<>(system, singleton.apply(system));
-        };
-    thread = Thread.ofPlatform().daemon().name("sampo-formation").start(() -> run(systems));
+    thread = Thread.ofPlatform().daemon().name("sampo-formation").start(() -> run(singleton));
   }
 
   /** Returns the current actor system, or empty while it is starting or restarting. */
@@ -273,11 +274,16 @@ public final class ControlPlane<T> implements AutoCloseable {
         now, now == null ? Stage.OUTSIDE : now.check(), dependencies.scheduler().nanoTime());
   }
 
-  private void run(Supplier<Hosted<T>> systems) {
+  private void run(Function<ActorSystem<Void>, ActorRef<T>> singleton) {
     while (!closed) {
       boolean isSettled = false;
       try {
-        isSettled = step(systems);
+        var now = current;
+        if (now == null) {
+          begin(singleton);
+        } else {
+          isSettled = step(now, singleton);
+        }
       } catch (RuntimeException e) {
         LOG.warn("A control plane step failed and will be retried", e);
       }
@@ -314,12 +320,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /** Returns true if this peer is where it belongs: Up, or outside as a learner. */
-  private boolean step(Supplier<Hosted<T>> systems) {
-    var now = current;
-    if (now == null) {
-      begin(systems);
-      return false;
-    }
+  private boolean step(LocalSystem<T> now, Function<ActorSystem<Void>, ActorRef<T>> singleton) {
     long nanos = dependencies.scheduler().nanoTime();
     var stage = now.check();
     if (stage != now.stage) {
@@ -340,7 +341,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     } else if (stage == Stage.JOINING && action instanceof Action.Recycle) {
       failedJoins.incrementAndGet();
     }
-    act(now, action, seen.heartbeats(), nanos, systems);
+    act(now, action, seen.heartbeats(), nanos, () -> begin(singleton));
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
     }
@@ -358,7 +359,7 @@ public final class ControlPlane<T> implements AutoCloseable {
                 .ifPresent(heartbeat -> heartbeats.put(member, heartbeat)));
     return new Observation(
         raft,
-        dependencies.log().latest(),
+        dependencies.metadata().state().formation().number(),
         stage,
         now == null ? 0 : now.formation,
         Optional.ofNullable(now == null ? null : now.joinedAt),
@@ -370,15 +371,15 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /** Excludes {@link #close}, whose interrupt would leave the actor system half started. */
-  private synchronized void begin(Supplier<Hosted<T>> systems) {
+  private synchronized void begin(Function<ActorSystem<Void>, ActorRef<T>> singleton) {
     if (closed) {
       return;
     }
     assert current == null : "a second actor system would start";
     long beganNanos = dependencies.scheduler().nanoTime();
-    var hosted = systems.get();
+    var system = dependencies.systems().get();
+    var hosted = new Hosted<>(system, singleton.apply(system));
     long nanos = dependencies.scheduler().nanoTime();
-    var system = hosted.system();
     var local = new LocalSystem<>(hosted, Duration.ofNanos(nanos - beganNanos));
     local.stageNanos = nanos;
     QuarantineListener.start(
@@ -398,7 +399,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       Action action,
       Map<MemberId, Heartbeat> heartbeats,
       long nanos,
-      Supplier<Hosted<T>> systems) {
+      Runnable restart) {
     switch (action) {
       case Action.Wait(var reason) -> {
         if (!reason.equals(waitingFor)) {
@@ -407,7 +408,9 @@ public final class ControlPlane<T> implements AutoCloseable {
         }
       }
       case Action.Form(var number) -> {
-        if (await(dependencies.log().form(number, RAFT_TIMEOUT)).orElse(false)) {
+        var generation =
+            new PekkoClusterGeneration(number, dependencies.group().view().self().value());
+        if (commit(new RaftLogOperation.Form(generation))) {
           LOG.info("Forming control cluster generation {}", number);
           join(now, number, null, now.cluster.selfAddress());
         }
@@ -427,7 +430,7 @@ public final class ControlPlane<T> implements AutoCloseable {
           LOG.info(
               "Transferring Raft leadership to peer {}, which is already in the control cluster",
               to);
-          await(dependencies.group().transferLeadership(to));
+          await(dependencies.group().transferLeadership(to), RAFT_TIMEOUT);
         }
       }
       case Action.Leave() -> {
@@ -435,13 +438,13 @@ public final class ControlPlane<T> implements AutoCloseable {
         current = null;
         leave(now);
         end(now);
-        begin(systems);
+        restart.run();
       }
       case Action.Recycle(var reason) -> {
         LOG.info("Restarting the control plane: {}", reason);
         current = null;
         end(now);
-        begin(systems);
+        restart.run();
         dependencies.restarted().run();
       }
     }
@@ -479,9 +482,9 @@ public final class ControlPlane<T> implements AutoCloseable {
       var reason = DowningRule.reason(candidate, members);
       if (reason.isPresent()) {
         var lost = candidate.owner().orElse(dependencies.group().view().self());
-        var committed = await(dependencies.log().lost(lost, RAFT_TIMEOUT).thenApply(_ -> true));
+        boolean hasMajority = commit(new RaftLogOperation.Lost(lost.value()));
         var still = candidate(uid, dependencies.scheduler().nanoTime());
-        if (committed.isPresent() && DowningRule.reason(still, members).isPresent()) {
+        if (hasMajority && DowningRule.reason(still, members).isPresent()) {
           drop(now, member, reason.get());
         }
       }
@@ -538,8 +541,11 @@ public final class ControlPlane<T> implements AutoCloseable {
         TERMINATION_TIMEOUT);
   }
 
-  private <V> Optional<V> await(CompletionStage<V> stage) {
-    return await(stage, RAFT_TIMEOUT);
+  /** Returns false if the entry was not committed in time, or another peer's came first. */
+  private boolean commit(RaftLogOperation operation) {
+    return await(dependencies.log().submit(operation, RAFT_TIMEOUT), RAFT_TIMEOUT)
+        .filter(logged -> logged.response() instanceof RaftApplyResult.Done)
+        .isPresent();
   }
 
   private static <V> Optional<V> await(CompletionStage<V> stage, Duration limit) {

@@ -37,13 +37,9 @@ public final class HeartbeatSender implements AutoCloseable {
       Runnable beat,
       InstantSource clock,
       LongSupplier nanoTime) {
-    // Only a heartbeat reveals where a member listens whose release sends no Hello.
     network.onMessage(
         PeerRpcService.HEARTBEAT,
-        (from, body) ->
-            exchange
-                .receive(body, nanoTime.getAsLong(), clock.millis())
-                .ifPresent(sender -> network.suggestAddress(sender.value(), from)));
+        body -> exchange.receive(body, nanoTime.getAsLong(), clock.millis()));
     return new HeartbeatSender(beat);
   }
 

@@ -9,7 +9,6 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,16 +46,15 @@ public record CollectionClusterInfoProvider(
     List<RemoteShard> remote = new ArrayList<>();
     for (var shard : entry.shardIds()) {
       var key = entry.keyOf(shard).orElse(null);
-      var states =
-          new TreeMap<Long, ReplicaState>(
-              Objects.requireNonNull(entry.shards().get(shard.value())));
-      states.forEach((peer, state) -> {
-        if (peer == self.value()) {
-          local.add(new LocalShard(shard.value(), key, points(entry, shard), state));
-        } else {
-          remote.add(new RemoteShard(shard.value(), key, new PeerId(peer), state));
-        }
-      });
+      entry
+          .replicas(shard)
+          .forEach((peer, state) -> {
+            if (peer == self.value()) {
+              local.add(new LocalShard(shard.value(), key, points(entry, shard), state));
+            } else {
+              remote.add(new RemoteShard(shard.value(), key, new PeerId(peer), state));
+            }
+          });
     }
     var transfers =
         entry.transfers().stream()

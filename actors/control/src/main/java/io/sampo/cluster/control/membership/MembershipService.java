@@ -4,7 +4,6 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.LeaderPollTimer;
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftGroup;
 import java.time.Duration;
@@ -31,34 +30,28 @@ public final class MembershipService implements AutoCloseable {
 
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(4);
 
-  private final Dependencies dependencies;
+  private final RaftGroup group;
+  private final ClusterStateHolder metadata;
+  private final MembershipChangePlanner planner;
+  private final Runnable storeVersions;
   private final Thread thread;
   private volatile boolean closed;
 
-  /**
-   * The collaborators of the membership service.
-   *
-   * @param storeVersions persists the peers' protocol versions, which the planner needs after a
-   *     restart
-   */
-  public record Dependencies(
+  /** Starts the membership thread, which also has the peers' protocol versions stored. */
+  public MembershipService(
       RaftGroup group,
       ClusterStateHolder metadata,
       MembershipChangePlanner planner,
-      Runnable storeVersions) {}
-
-  /** Starts the membership thread. */
-  public static MembershipService start(Dependencies dependencies) {
-    return new MembershipService(dependencies);
-  }
-
-  private MembershipService(Dependencies dependencies) {
-    this.dependencies = dependencies;
+      Runnable storeVersions) {
+    this.group = group;
+    this.metadata = metadata;
+    this.planner = planner;
+    this.storeVersions = storeVersions;
     this.thread = Thread.ofPlatform().daemon().name("sampo-membership").start(this::run);
   }
 
   private void run() {
-    var timer = LeaderPollTimer.following(dependencies.group());
+    var timer = LeaderPollTimer.following(group);
     while (!closed) {
       try {
         boolean busy = false;
@@ -76,34 +69,22 @@ public final class MembershipService implements AutoCloseable {
 
   /** Attempts the next membership change, and returns true if more work may follow soon. */
   private boolean step() throws InterruptedException {
-    dependencies.storeVersions().run();
-    var view = dependencies.group().view();
-    var state = dependencies.metadata().state();
-    var departed = dependencies.planner().departed(view, state.peers());
-    if (departed.isPresent()) {
-      deregister(departed.get());
+    storeVersions.run();
+    var view = group.view();
+    var state = metadata.state();
+    var departed = planner.departed(view, state.peers()).orElse(null);
+    if (departed != null) {
+      var operation = RaftLogEntryCodec.write(new RaftLogOperation.Deregister(departed.value()));
+      if (succeeds(group.propose(operation), "deregister peer " + departed)) {
+        LOG.info("Peer {} has left the cluster", departed);
+      }
       return true;
     }
-    var change = dependencies.planner().next(view, state.peers(), state.catalog());
-    if (change.isPresent()) {
-      try {
-        await(dependencies.group().change(change.get()), STEP_TIMEOUT);
-        LOG.info("Raft membership change committed: {}", describe(change.get()));
-      } catch (ExecutionException | TimeoutException e) {
-        LOG.debug("Cannot {} yet: {}", describe(change.get()), e.toString());
-      }
+    var change = planner.next(view, state.peers(), state.catalog()).orElse(null);
+    if (change != null && succeeds(group.change(change), describe(change))) {
+      LOG.info("Raft membership change committed: {}", describe(change));
     }
-    return change.isPresent() || dependencies.planner().awaitsLearner(view);
-  }
-
-  private void deregister(MemberId member) throws InterruptedException {
-    var operation = RaftLogEntryCodec.write(new RaftLogOperation.Deregister(member.value()));
-    try {
-      await(dependencies.group().propose(operation), STEP_TIMEOUT);
-      LOG.info("Peer {} has left the cluster", member);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("Cannot deregister peer {} yet: {}", member, e.toString());
-    }
+    return change != null || planner.awaitsLearner(view);
   }
 
   private static String describe(MembershipChange change) {
@@ -115,9 +96,15 @@ public final class MembershipService implements AutoCloseable {
     };
   }
 
-  private static <T> T await(CompletionStage<T> stage, Duration limit)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    return stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+  private static boolean succeeds(CompletionStage<?> step, String action)
+      throws InterruptedException {
+    try {
+      step.toCompletableFuture().get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("Cannot {} yet: {}", action, e.toString());
+      return false;
+    }
   }
 
   @Override

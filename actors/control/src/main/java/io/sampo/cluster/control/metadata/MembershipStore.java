@@ -69,7 +69,6 @@ public record MembershipStore(KeyValueStore store) {
   /** Gives up the log and the metadata, and becomes a member that has just been admitted. */
   public void join(MemberId member, MemberId leader, Lineage lineage, PeerRegistry peers) {
     change(batch -> {
-      deleteSaved(batch);
       new MetadataStore(batch).admit(new JoiningPeerInitialState(member.value(), peers));
       RaftStoreInitializer.reset(
           batch, new RaftStartMode.Joiner(member, lineage.cluster(), leader));
@@ -84,16 +83,12 @@ public record MembershipStore(KeyValueStore store) {
    * @param metadata receives the new state
    */
   public void reinit(UUID cluster, ClusterStateHolder metadata) {
-    change(batch -> {
-      deleteSaved(batch);
-      reinit(batch, cluster, metadata);
-    });
+    change(batch -> reinit(batch, cluster, metadata));
   }
 
   /** Saves the current membership, and then does what {@link #reinit} does. */
   public void detach(UUID successor, ClusterStateHolder metadata) {
     change(batch -> {
-      deleteSaved(batch);
       scanCurrent((key, value) -> batch.changes.put(SavedView.key(key), value));
       reinit(batch, successor, metadata);
     });
@@ -119,17 +114,12 @@ public record MembershipStore(KeyValueStore store) {
     change(batch -> {
       scanCurrent((key, _) -> batch.changes.delete(key));
       new SavedView(store).scan(new byte[0], batch.changes::put);
-      deleteSaved(batch);
     });
   }
 
   /** Deletes the saved membership, if there is one. */
   public void dropSaved() {
-    change(this::deleteSaved);
-  }
-
-  private void deleteSaved(Transaction batch) {
-    store.scan(new byte[] {SAVED}, (key, _) -> batch.changes.delete(key));
+    change(_ -> {});
   }
 
   private void scanCurrent(BiConsumer<byte[], byte[]> visitor) {
@@ -142,8 +132,10 @@ public record MembershipStore(KeyValueStore store) {
         });
   }
 
+  /** Deletes the saved membership and runs the steps, in one batch. */
   private void change(Consumer<Transaction> steps) {
     var changes = new KeyValueBatch();
+    store.scan(new byte[] {SAVED}, (key, _) -> changes.delete(key));
     steps.accept(new Transaction(store, changes));
     if (!changes.isEmpty()) {
       store.write(changes, true);

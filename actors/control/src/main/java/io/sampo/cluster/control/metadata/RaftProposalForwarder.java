@@ -14,6 +14,7 @@ import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -23,6 +24,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RaftProposalForwarder {
   private static final byte DONE = 0;
+
+  /** The errors in the order of their codes, which start at 1. */
+  private static final List<Kind> ERRORS =
+      List.of(Kind.NOT_LEADER, Kind.NOT_NOW, Kind.UNKNOWN, Kind.REFUSED);
 
   private static final PeerCall<byte[], RaftGroup.Applied> PROPOSE =
       PeerCall.of(
@@ -67,35 +72,18 @@ public final class RaftProposalForwarder {
     @Override
     public Optional<byte[]> writeFailure(PeerId self, Throwable cause) {
       var kind = cause instanceof ConsensusException consensus ? consensus.kind() : Kind.UNKNOWN;
-      return Optional.of(new byte[] {code(kind)});
+      return Optional.of(new byte[] {(byte) (ERRORS.indexOf(kind) + 1)});
     }
 
     @Override
     public RaftGroup.Applied read(byte[] body) {
       if (body[0] != DONE) {
-        throw new ConsensusException(kind(body[0]), "refused");
+        boolean isKnown = body[0] > 0 && body[0] <= ERRORS.size();
+        throw new ConsensusException(isKnown ? ERRORS.get(body[0] - 1) : Kind.UNKNOWN, "refused");
       }
       var result = Arrays.copyOfRange(body, 1 + Long.BYTES, body.length);
       return new RaftGroup.Applied(
           ByteBuffer.wrap(body).getLong(1), RaftLogEntryCodec.readResponse(result));
     }
-  }
-
-  private static byte code(Kind kind) {
-    return switch (kind) {
-      case NOT_LEADER -> 1;
-      case NOT_NOW -> 2;
-      case UNKNOWN -> 3;
-      case REFUSED -> 4;
-    };
-  }
-
-  private static Kind kind(byte code) {
-    return switch (code) {
-      case 1 -> Kind.NOT_LEADER;
-      case 2 -> Kind.NOT_NOW;
-      case 4 -> Kind.REFUSED;
-      default -> Kind.UNKNOWN;
-    };
   }
 }

@@ -2,16 +2,10 @@ package io.sampo.cluster.control.start;
 
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
-import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.Lineage;
-import io.sampo.cluster.control.metadata.StoredMembership;
-import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.Scheduler;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -33,41 +27,28 @@ public final class MoveAnnouncer {
   /** Other members asked per attempt. Each forwards the request to the leader. */
   private static final int MAX_ASKED = 2;
 
-  /**
-   * The collaborators of the announcer.
-   *
-   * @param version this peer's, as reported to clients
-   */
-  public record Dependencies(
-      RaftGroup group,
-      ClusterStateHolder metadata,
-      Lineage lineage,
-      StartFlags flags,
-      String version,
-      PeerSurvey survey,
-      JoinClient joins,
-      Scheduler scheduler) {}
-
-  private final Dependencies dependencies;
-  private final String uri;
+  private final RunningMember self;
+  private final String version;
+  private final JoinClient joins;
   private final AtomicBoolean busy = new AtomicBoolean();
 
-  public MoveAnnouncer(Dependencies dependencies) {
-    this.dependencies = dependencies;
-    this.uri = dependencies.flags().uri().orElseThrow();
+  /** Creates the announcer; {@code version} is this peer's, as reported to clients. */
+  public MoveAnnouncer(RunningMember self, String version, JoinClient joins) {
+    this.self = self;
+    this.version = version;
+    this.joins = joins;
   }
 
   /** Announces now and after later changes of the metadata, until the Raft member stops. */
   public void start() {
-    dependencies.metadata().listen(_ -> wake());
+    self.metadata().listen(_ -> wake());
     wake();
   }
 
   /** Returns true while the registry lists this peer at another URI. */
   public boolean isPending() {
-    var self = dependencies.group().view().self();
-    var registered = dependencies.metadata().state().peers().uriOf(self);
-    return registered.isPresent() && !registered.get().equals(uri);
+    var registered = self.metadata().state().peers().uriOf(self.group().view().self());
+    return registered.isPresent() && !registered.get().equals(self.uri());
   }
 
   private void wake() {
@@ -77,12 +58,11 @@ public final class MoveAnnouncer {
   }
 
   private void retry(int attempt) {
-    dependencies.scheduler().later(BACKOFF.after(attempt), () -> announce(attempt));
+    self.scheduler().later(BACKOFF.after(attempt), () -> announce(attempt));
   }
 
   private void announce(int attempt) {
-    var view = dependencies.group().view();
-    if (view.condition() instanceof Condition.Stopped) {
+    if (self.hasStopped()) {
       return;
     }
     if (!isPending()) {
@@ -96,13 +76,10 @@ public final class MoveAnnouncer {
               + " of the peers. If they have all moved, give them the same --bootstrap: the new URI"
               + " of one of them. To go on without them, restart it with --reinit and without"
               + " --bootstrap",
-          uri);
+          self.uri());
     }
-    var self =
-        new StoredMembership(view.self(), dependencies.lineage(), dependencies.metadata().state());
-    var evidence = StartEvidence.ofRunning(self, dependencies.flags(), dependencies.survey().run());
-    dependencies
-        .survey()
+    var evidence = self.evidence(self.flags());
+    self.survey()
         .ask(evidence, evidence.urisToAsk(), StartEvidence::knowsLeader)
         .thenCompose(this::request)
         .whenComplete((_, _) -> retry(attempt + 1));
@@ -113,8 +90,8 @@ public final class MoveAnnouncer {
     var request =
         new JoinRequest(
             member.peer().value(),
-            uri,
-            dependencies.version(),
+            self.uri(),
+            version,
             member.value(),
             evidence.run(),
             PeerProtocolVersions.CURRENT,
@@ -128,8 +105,8 @@ public final class MoveAnnouncer {
             .map(StartEvidence.Answer::uri)
             .limit(MAX_ASKED);
     return Futures.all(
-        Stream.concat(Stream.of(uri), leaders)
-            .map(at -> dependencies.joins().send(request, PeerAddress.of(at)))
+        Stream.concat(Stream.of(self.uri()), leaders)
+            .map(at -> joins.send(request, PeerAddress.of(at)))
             .toList());
   }
 }

@@ -1,11 +1,5 @@
 package io.sampo.cluster.control.start;
 
-import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.Lineage;
-import io.sampo.cluster.control.metadata.StoredMembership;
-import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.raft.RaftMemberStatus.Condition;
-import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,64 +26,44 @@ public final class RivalWatch {
   /** Peers asked per round. In a larger cluster they take turns. */
   private static final int MAX_ASKED = 5;
 
-  /**
-   * The collaborators of the watch.
-   *
-   * @param uri this peer's own
-   * @param leave stops this peer's part in its cluster
-   * @param restart does the same, and has the node start again
-   */
-  public record Dependencies(
-      RaftGroup group,
-      ClusterStateHolder metadata,
-      Lineage lineage,
-      String uri,
-      PeerSurvey survey,
-      Scheduler scheduler,
-      Runnable leave,
-      Runnable restart) {}
-
-  private final Dependencies dependencies;
+  private final RunningMember self;
+  private final Runnable leave;
+  private final Runnable restart;
 
   // Rounds never overlap, so these need no lock.
   private boolean hadLeader = true;
   private int turn;
 
-  private RivalWatch(Dependencies dependencies) {
-    this.dependencies = dependencies;
+  /**
+   * Creates the watch.
+   *
+   * @param leave stops this peer's part in its cluster
+   * @param restart does the same, and has the node start again
+   */
+  public RivalWatch(RunningMember self, Runnable leave, Runnable restart) {
+    this.self = self;
+    this.leave = leave;
+    this.restart = restart;
   }
 
-  /** Watches until this peer's Raft member stops. */
-  public static void start(Dependencies dependencies) {
-    new RivalWatch(dependencies).schedule();
-  }
-
-  private void schedule() {
-    dependencies.scheduler().later(INTERVAL, this::check);
+  /** Schedules the next round. Rounds follow each other until this peer's Raft member stops. */
+  public void schedule() {
+    self.scheduler().later(INTERVAL, this::check);
   }
 
   private void check() {
-    var view = dependencies.group().view();
-    if (view.condition() instanceof Condition.Stopped) {
+    if (self.hasStopped()) {
       return;
     }
+    var view = self.group().view();
     boolean isLeaderless = !hadLeader && view.leader().isEmpty();
     hadLeader = view.leader().isPresent();
-    if (!isLeaderless && dependencies.lineage().ancestors().isEmpty()) {
+    if (!isLeaderless && self.lineage().ancestors().isEmpty()) {
       schedule();
       return;
     }
-    var self =
-        new StoredMembership(
-            view.self(),
-            dependencies.lineage(),
-            dependencies.metadata().state(),
-            dependencies.group().history());
-    var evidence =
-        StartEvidence.ofRunning(
-            self, StartFlags.of(dependencies.uri(), Optional.empty()), dependencies.survey().run());
-    dependencies
-        .survey()
+    var evidence = self.evidence(StartFlags.of(self.uri(), Optional.empty()));
+    self.survey()
         .ask(evidence, sample(evidence, isLeaderless), _ -> false)
         .thenCompose(this::confirm)
         .whenComplete((_, _) -> schedule());
@@ -112,27 +86,24 @@ public final class RivalWatch {
   private CompletionStage<Void> confirm(StartEvidence sampled) {
     return sampled.rivalAnswer().isEmpty() && !sampled.showsConflict()
         ? CompletableFuture.completedStage(null)
-        : dependencies
-            .survey()
-            .ask(sampled, sampled.urisToAsk(), _ -> false)
-            .thenAccept(this::judge);
+        : self.survey().ask(sampled, sampled.urisToAsk(), _ -> false).thenAccept(this::judge);
   }
 
   private void judge(StartEvidence evidence) {
     var rule = StartRules.decide(evidence.facts(true));
     if (rule == StartRule.FORKED) {
       LOG.warn("The other peers have another history of the metadata. Restarting to take theirs");
-      dependencies.restart().run();
+      restart.run();
       return;
     }
     if (rule == StartRule.FOLLOW) {
       LOG.warn(
           "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
           evidence.rivalAnswer().orElseThrow().uri());
-      dependencies.leave().run();
+      leave.run();
     } else if (rule == StartRule.NEWER_THAN_RIVAL) {
       LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
-      dependencies.leave().run();
+      leave.run();
     }
   }
 }

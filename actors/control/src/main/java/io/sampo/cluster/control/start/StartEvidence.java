@@ -33,12 +33,6 @@ public record StartEvidence(
     return new StartEvidence(volume, self, flags, run, List.of());
   }
 
-  /** Returns the same for a peer that is running. */
-  static StartEvidence ofRunning(StoredMembership self, StartFlags flags, UUID run) {
-    var volume = StoredVolume.of(self).classify();
-    return of(volume, self, flags, run);
-  }
-
   public StartEvidence with(List<Answer> received) {
     return new StartEvidence(volume, self, flags, run, received);
   }

@@ -3,9 +3,11 @@ package io.sampo.cluster.control.catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionSetting;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -34,26 +37,22 @@ class CollectionSettingsTest {
 
   /** Returns a collection with three replicas, as an older release stored it. */
   private static CollectionConfig stored(@Nullable Map<String, @Nullable Object> metadata) {
-    return accepted(patch(MetadataFixtures.collection("c", metadata).config(), 3, null));
+    return patch(MetadataFixtures.collection("c", metadata).config(), 3, null);
   }
 
-  private static ConfigChangeResult patch(
+  private static CollectionConfig patch(
       CollectionConfig config,
       @Nullable Integer replicas,
       @Nullable Map<String, @Nullable Object> metadata) {
     var params = new CollectionDiff.ParamsDiff(replicas, null, null, null, null, null, null);
-    return ConfigChangeResult.merge(
+    return ConfigChanges.merge(
         config, new CollectionDiff(null, null, null, null, params, null, null, metadata, null));
   }
 
-  private static CollectionConfig accepted(ConfigChangeResult result) {
-    assertThat(result).isInstanceOf(ConfigChangeResult.Changed.class);
-    return ((ConfigChangeResult.Changed) result).config();
-  }
-
-  private static String rejected(ConfigChangeResult result) {
-    assertThat(result).isInstanceOf(ConfigChangeResult.Rejected.class);
-    return ((ConfigChangeResult.Rejected) result).rejection().text();
+  private static String rejected(ThrowingCallable change) {
+    var thrown = catchThrowable(change);
+    assertThat(thrown).isInstanceOf(RejectedException.class);
+    return ((RejectedException) thrown).rejection().text();
   }
 
   private static String json(CollectionConfig config) {
@@ -66,12 +65,12 @@ class CollectionSettingsTest {
 
   @Test
   void settingTakesEffectUntilItsKeyIsRemoved() {
-    var set = accepted(patch(stored(null), null, BOTH));
+    var set = patch(stored(null), null, BOTH);
     assertThat(set.settings().minInSync()).isEqualTo(2);
     assertThat(set.settings().isLinearizable()).isTrue();
     assertThat(set.metadata()).isEqualTo(BOTH);
 
-    var removed = accepted(patch(set, null, Collections.singletonMap(MIN_IN_SYNC, null)));
+    var removed = patch(set, null, Collections.singletonMap(MIN_IN_SYNC, null));
     assertThat(removed.settings().minInSync()).isEqualTo(1);
     assertThat(removed.settings().isLinearizable()).isTrue();
     assertThat(removed.metadata()).containsOnlyKeys(CONSISTENCY);
@@ -80,10 +79,10 @@ class CollectionSettingsTest {
   @Test
   void valuesOfOlderReleasesTakeEffectOnlyWhenSetAgain() {
     var old = read(json(stored(BOTH)));
-    var updated = accepted(patch(old, 1, Map.of("owner", "me")));
+    var updated = patch(old, 1, Map.of("owner", "me"));
     assertThat(updated.settings()).isEqualTo(CollectionSettings.DEFAULTS);
 
-    var set = accepted(patch(old, null, Map.of(MIN_IN_SYNC, 2L)));
+    var set = patch(old, null, Map.of(MIN_IN_SYNC, 2L));
     assertThat(set).isNotEqualTo(old);
     assertThat(set.settings().minInSync()).isEqualTo(2);
     assertThat(set.settings().isLinearizable()).isFalse();
@@ -92,22 +91,22 @@ class CollectionSettingsTest {
   @Test
   void invalidValueOfOlderReleaseDoesNotBlockOtherUpdates() {
     var old = stored(Map.of(MIN_IN_SYNC, "many"));
-    assertThat(accepted(patch(old, null, Map.of("sampo_owner", "me"))).metadata())
+    assertThat(patch(old, null, Map.of("sampo_owner", "me")).metadata())
         .isEqualTo(Map.of(MIN_IN_SYNC, "many", "sampo_owner", "me"));
   }
 
   @Test
   void settingsSurviveStorageAndEveryOtherChange() {
-    var config = accepted(patch(stored(null), null, BOTH));
+    var config = patch(stored(null), null, BOTH);
     var vector = new NewVector.Dense(2, Distance.DOT, false, null);
     assertThat(
             List.of(
                 read(json(config)),
                 config.withShardNumber(4),
                 config.withOptimizers(OptimizersConfig.DEFAULTS),
-                accepted(patch(config, 2, Map.of("owner", "me"))),
-                accepted(ConfigChangeResult.addVector(config, "more", vector)),
-                accepted(ConfigChangeResult.dropVector(config, "more"))))
+                patch(config, 2, Map.of("owner", "me")),
+                ConfigChanges.addVector(config, "more", vector),
+                ConfigChanges.dropVector(config, "more")))
         .extracting(CollectionConfig::settings)
         .containsOnly(new CollectionSettings(Map.of(MIN_IN_SYNC, 2, CONSISTENCY, "linearizable")));
   }
@@ -115,13 +114,13 @@ class CollectionSettingsTest {
   @Test
   void storesSettingsOnlyIfSomeAreInEffect() {
     assertThat(json(stored(BOTH))).doesNotContain("settings");
-    assertThat(json(accepted(patch(stored(null), null, BOTH))))
+    assertThat(json(patch(stored(null), null, BOTH)))
         .contains("\"settings\":{\"sampo_consistency\":\"linearizable\",\"sampo_min_in_sync\":2}");
   }
 
   @Test
   void dropsUnknownAndRejectsInvalidStoredSettings() {
-    var json = json(accepted(patch(stored(null), null, Map.of(MIN_IN_SYNC, 2L))));
+    var json = json(patch(stored(null), null, Map.of(MIN_IN_SYNC, 2L)));
     assertThat(read(json.replace(MIN_IN_SYNC, "sampo_later")).settings())
         .isEqualTo(CollectionSettings.DEFAULTS);
     assertThatThrownBy(() -> read(json.replace("sync\":2", "sync\":0")))
@@ -133,11 +132,11 @@ class CollectionSettingsTest {
   void rejectsInvalidValues() {
     var tooLarge = BigInteger.ONE.shiftLeft(63);
     for (var value : List.of(0L, -1L, (1L << 32) + 2, tooLarge, 1.5, "2", true, List.of(2L))) {
-      assertThat(rejected(patch(stored(null), null, Map.of(MIN_IN_SYNC, value))))
+      assertThat(rejected(() -> patch(stored(null), null, Map.of(MIN_IN_SYNC, value))))
           .endsWith("`metadata.sampo_min_in_sync` must be an integer of at least 1");
     }
     for (var value : List.of("strong", "Linearizable", "", 1L, Map.of())) {
-      assertThat(rejected(patch(stored(null), null, Map.of(CONSISTENCY, value))))
+      assertThat(rejected(() -> patch(stored(null), null, Map.of(CONSISTENCY, value))))
           .endsWith("must be `\"eventual\"` or `\"linearizable\"`");
     }
   }
@@ -145,12 +144,12 @@ class CollectionSettingsTest {
   @Test
   void expiryIsStoredAsItsJsonAndEndsWithAnEmptyObject() {
     var value = Map.of("field", "meta.seen_at", "after_sec", 60L);
-    var set = read(json(accepted(patch(stored(null), null, Map.of(EXPIRY, value)))));
+    var set = read(json(patch(stored(null), null, Map.of(EXPIRY, value))));
 
     assertThat(set.settings().expiry()).contains(new Expiry("meta.seen_at", Duration.ofMinutes(1)));
     assertThat(json(set))
         .contains("\"settings\":{\"sampo_expiry\":{\"after_sec\":60,\"field\":\"meta.seen_at\"}}");
-    assertThat(accepted(patch(set, null, Map.of(EXPIRY, Map.of()))).settings().expiry()).isEmpty();
+    assertThat(patch(set, null, Map.of(EXPIRY, Map.of())).settings().expiry()).isEmpty();
   }
 
   @Test
@@ -164,7 +163,7 @@ class CollectionSettingsTest {
             "sampo_changes",
             Map.of("retain_sec", 3600.0));
 
-    assertThat(accepted(patch(stored(null), null, floats)).settings().values())
+    assertThat(patch(stored(null), null, floats).settings().values())
         .isEqualTo(
             Map.of(
                 MIN_IN_SYNC,
@@ -179,7 +178,7 @@ class CollectionSettingsTest {
   void expiryFieldIsAPayloadPath() {
     for (var field : List.of("at", "größe.1-a_", "\"@timestamp\"", "a.\"b. c\".d")) {
       var value = Map.of("field", field, "after_sec", 0L);
-      var expiry = accepted(patch(stored(null), null, Map.of(EXPIRY, value))).settings().expiry();
+      var expiry = patch(stored(null), null, Map.of(EXPIRY, value)).settings().expiry();
 
       assertThat(JsonPath.parse(expiry.orElseThrow().field())).contains(JsonPath.of(field));
     }
@@ -204,26 +203,25 @@ class CollectionSettingsTest {
             Map.of("field", "a".repeat(256), "after_sec", 60L),
             Map.of("field", 1L, "after_sec", 60L),
             Map.of("field", "at", "after_sec", 60L, "default_sec", 1L))) {
-      assertThat(rejected(patch(stored(null), null, Map.of(EXPIRY, value))))
+      assertThat(rejected(() -> patch(stored(null), null, Map.of(EXPIRY, value))))
           .contains("`metadata.sampo_expiry` must be", "after_sec");
     }
   }
 
   @Test
   void minInSyncNeverExceedsTheReplicationFactor() {
-    var three = accepted(patch(stored(null), null, Map.of(MIN_IN_SYNC, 3L)));
-    assertThat(rejected(patch(three, null, Map.of(MIN_IN_SYNC, 4L))))
+    var three = patch(stored(null), null, Map.of(MIN_IN_SYNC, 3L));
+    assertThat(rejected(() -> patch(three, null, Map.of(MIN_IN_SYNC, 4L))))
         .contains("must not exceed `replication_factor`");
-    assertThat(rejected(patch(three, 2, null))).contains("must not exceed `replication_factor`");
-    assertThat(accepted(patch(three, 2, Map.of(MIN_IN_SYNC, 2L))).settings().minInSync())
-        .isEqualTo(2);
+    assertThat(rejected(() -> patch(three, 2, null)))
+        .contains("must not exceed `replication_factor`");
+    assertThat(patch(three, 2, Map.of(MIN_IN_SYNC, 2L)).settings().minInSync()).isEqualTo(2);
   }
 
   @Test
   void reportsOldValuesAndTyposButNotOtherKeys() {
     var old = stored(Map.of(MIN_IN_SYNC, 2L, "sampo_owner", "me", "x".repeat(100_000), 1L));
-    var config =
-        accepted(patch(old, null, Map.of(CONSISTENCY, "eventual", "Sampo_Consistancy", "x")));
+    var config = patch(old, null, Map.of(CONSISTENCY, "eventual", "Sampo_Consistancy", "x"));
 
     assertThat(IgnoredSetting.in(config))
         .satisfiesExactly(
@@ -233,7 +231,7 @@ class CollectionSettingsTest {
 
   @Test
   void reportsTheKeyOfAForkInAnUpdate() {
-    var config = accepted(patch(stored(Map.of()), null, Map.of("sampo_fork_of", "other")));
+    var config = patch(stored(Map.of()), null, Map.of("sampo_fork_of", "other"));
 
     assertThat(IgnoredSetting.in(config))
         .singleElement()

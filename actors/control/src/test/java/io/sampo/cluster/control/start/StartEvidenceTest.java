@@ -73,7 +73,8 @@ class StartEvidenceTest {
         new StoredMembership(
             new MemberId(1), own, ClusterState.of(new PeerRegistry(known, lives)), history(1));
     var flags = new StartFlags(Optional.of(uri), Optional.empty(), reinit, false);
-    return StartEvidence.ofRunning(self, flags, RUN).with(List.of(answers));
+    return StartEvidence.of(StoredVolume.of(self).classify(), self, flags, RUN)
+        .with(List.of(answers));
   }
 
   private StartRule decide(Answer... answers) {

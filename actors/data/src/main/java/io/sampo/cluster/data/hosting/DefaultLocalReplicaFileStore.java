@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -27,34 +26,26 @@ public record DefaultLocalReplicaFileStore(
     implements LocalReplicaFileStore {
   @Override
   public Optional<Path> folder(ReplicaId replica) {
-    return entry(replica)
+    return catalog
+        .state()
+        .collection(replica.collection())
         .filter(entry -> entry.stateAt(self, replica.shard()).isPresent())
         .map(entry -> folders.of(entry, replica.shard()));
   }
 
   @Override
   public boolean isComplete(ReplicaId replica) {
-    return entry(replica)
-        .flatMap(entry -> entry.stateAt(self, replica.shard()))
-        .filter(ReplicaState::holdsData)
-        .isPresent();
+    return catalog.state().stateAt(self, replica).filter(ReplicaState::holdsData).isPresent();
   }
 
   @Override
   public boolean isTransferTarget(ReplicaId replica) {
-    return entry(replica)
-        .flatMap(entry -> entry.stateAt(self, replica.shard()))
-        .filter(ReplicaState.RECOVERY::equals)
-        .isPresent();
+    return catalog.state().stateAt(self, replica).filter(ReplicaState.RECOVERY::equals).isPresent();
   }
 
   @Override
   public long freeBytes() {
     return space.claim(DiskBudget.Use.BULK, 0);
-  }
-
-  private Optional<CollectionEntry> entry(ReplicaId replica) {
-    return catalog.state().collection(replica.collection());
   }
 
   @Override

@@ -74,8 +74,9 @@ public record InSyncReplicaProbe(
 
   /** Returns the other peers with an in-sync replica, whether they are up or not. */
   public List<PeerId> holders(ReplicaId id) {
-    return catalog.get().collection(id.collection()).stream()
-        .flatMap(entry -> entry.holders(id.shard(), ReplicaState::isActive))
+    return catalog
+        .get()
+        .holders(id, ReplicaState::isActive)
         .filter(peer -> !peer.equals(self))
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.hosting;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
@@ -12,10 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -78,39 +76,28 @@ public final class RaftStateFileWriter {
   }
 
   /** Builds {@code raft_state.json} with the same fields and order as Qdrant. */
-  private Map<String, Object> content() {
+  private ObjectNode content() {
     var view = group.view();
     var state = metadata.state();
     var learners = new HashSet<>(view.members());
     learners.removeAll(view.voters());
-    var hard = new LinkedHashMap<String, Object>();
-    hard.put("term", view.term());
-    hard.put("commit", view.commit());
-    var members = new LinkedHashMap<String, Object>();
-    members.put("voters", peers(view.voters()));
-    members.put("learners", peers(learners));
-    var raft = new LinkedHashMap<String, Object>();
-    raft.put("hard_state", hard);
-    raft.put("conf_state", members);
-    var addresses = new TreeMap<Long, String>();
-    var versions = new TreeMap<Long, Map<String, String>>();
-    state
-        .peers()
-        .known()
-        .forEach((peer, known) -> {
-          addresses.put(peer, known.uri() + "/");
-          versions.put(peer, Map.of("version", known.version()));
-        });
-    var all = new LinkedHashMap<String, Object>();
-    all.put("state", raft);
+    var all = JsonMappers.PLAIN.createObjectNode();
+    var raft = all.putObject("state");
+    raft.putObject("hard_state").put("term", view.term()).put("commit", view.commit());
+    raft.putObject("conf_state")
+        .putPOJO("voters", peers(view.voters()))
+        .putPOJO("learners", peers(learners));
     all.put("applied", view.applied());
-    all.put("peer_address_by_id", addresses);
-    all.put("peer_metadata_by_id", versions);
-    if (!state.catalog().keys().isEmpty()) {
-      all.put("cluster_metadata", state.catalog().keys());
+    var addresses = all.putObject("peer_address_by_id");
+    var versions = all.putObject("peer_metadata_by_id");
+    for (var peer : state.peers().known().entrySet()) {
+      addresses.put(peer.getKey().toString(), peer.getValue().uri() + "/");
+      versions.putObject(peer.getKey().toString()).put("version", peer.getValue().version());
     }
-    all.put("this_peer_id", self.value());
-    return all;
+    if (!state.catalog().keys().isEmpty()) {
+      all.putPOJO("cluster_metadata", state.catalog().keys());
+    }
+    return all.put("this_peer_id", self.value());
   }
 
   private static List<Long> peers(Collection<MemberId> members) {

@@ -144,9 +144,6 @@ public final class RoutingTable {
   }
 
   private static boolean exists(CatalogState state, ReplicaId id) {
-    return state
-        .collection(id.collection())
-        .filter(entry -> entry.hasShard(id.shard()))
-        .isPresent();
+    return state.collectionWith(id).isPresent();
   }
 }

@@ -19,7 +19,6 @@ import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -52,11 +51,6 @@ public record SalvageContext(
     return peers.self();
   }
 
-  /** Returns the shard's collection, unless either has been deleted. */
-  Optional<CollectionEntry> entry(ReplicaId id) {
-    return catalog.get().collection(id.collection()).filter(entry -> entry.hasShard(id.shard()));
-  }
-
   CollectionEntry require(ReplicaId id) {
     return catalog.get().require(id);
   }
@@ -77,10 +71,7 @@ public record SalvageContext(
   /** Returns true if the local replica is set aside, and the only one that is in sync. */
   boolean isKeeper(ReplicaId id) {
     return isSetAside(id)
-        && entry(id).stream()
-            .flatMap(entry -> entry.holders(id.shard(), ReplicaState::isActive))
-            .toList()
-            .equals(List.of(self()));
+        && catalog.get().holders(id, ReplicaState::isActive).toList().equals(List.of(self()));
   }
 
   long freeBytes() {

@@ -65,14 +65,7 @@ public final class SalvageService implements SalvageApi {
   public CompletionStage<SalvageReport> salvage(String collection, ShardId shard, Options options) {
     return CompletableFuture.supplyAsync(
         () -> {
-          var id =
-              context
-                  .catalog()
-                  .get()
-                  .resolve(collection)
-                  .orElseThrow(
-                      () -> new RejectedException(Rejection.NotFound.collection(collection)))
-                  .replica(shard);
+          var id = context.catalog().get().require(collection).replica(shard);
           var keeper =
               context
                   .require(id)

@@ -118,9 +118,7 @@ class MembershipServiceTest {
             group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE);
     AdmissionService.start(dependencies(group, log, here), joins);
     var planner = new MembershipChangePlanner(5, Duration.ofSeconds(2), () -> 0);
-    started.add(
-        MembershipService.start(
-            new MembershipService.Dependencies(group, metadata, planner, () -> {})));
+    started.add(new MembershipService(group, metadata, planner, () -> {}));
   }
 
   private AdmissionService.Dependencies dependencies(

@@ -137,15 +137,16 @@ record BalancerClusterSnapshot(
   private ShardPlacement placed(CollectionEntry entry, ShardId shard, boolean strict) {
     var id = entry.replica(shard);
     var replicas = new TreeMap<PeerId, ReplicaHealth>(ReplicaSet.BY_ID);
-    states(entry, shard)
-        .forEach((peer, state) -> {
-          if (!isExtra(peer, state)) {
-            boolean isLost = state == ReplicaState.DEAD && isOverdue(id, peer);
-            replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
-          } else if (balancerState.draining().contains(peer)) {
-            replicas.put(peer, ReplicaHealth.LISTENING); // only to be dropped
-          }
-        });
+    for (var replica : entry.replicas(shard).entrySet()) {
+      var peer = new PeerId(replica.getKey());
+      var state = replica.getValue();
+      if (!isExtra(peer, state)) {
+        boolean isLost = state == ReplicaState.DEAD && isOverdue(id, peer);
+        replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
+      } else if (balancerState.draining().contains(peer)) {
+        replicas.put(peer, ReplicaHealth.LISTENING); // only to be dropped
+      }
+    }
     // Skip a shard during resharding, unless it has a replica that will not return. Resharding
     // cannot finish until that replica is replaced.
     boolean busy =
@@ -236,13 +237,6 @@ record BalancerClusterSnapshot(
         && (lost.contains(peer) || balancerState.draining().contains(peer));
   }
 
-  static Map<PeerId, ReplicaState> states(CollectionEntry entry, ShardId shard) {
-    var states = new HashMap<PeerId, ReplicaState>();
-    Objects.requireNonNullElse(entry.shards().get(shard.value()), Map.<Long, ReplicaState>of())
-        .forEach((peer, state) -> states.put(new PeerId(peer), state));
-    return states;
-  }
-
   private ReplicaHealth held(PeerId peer, ReplicaState state) {
     if (!reachable.contains(peer)) {
       return lost.contains(peer) ? ReplicaHealth.LOST : ReplicaHealth.BEHIND;
@@ -274,16 +268,12 @@ record BalancerClusterSnapshot(
     }
     var held = new HashMap<ReplicaId, Integer>();
     for (var entry : catalog.collections().values()) {
-      entry
-          .shards()
-          .forEach((shard, states) -> {
-            var state = states.get(peer.value());
-            if (state != null && !isExtra(peer, state)) {
-              var id = entry.replica(new ShardId(shard));
-              held.put(
-                  id, balancerState.replicaTarget(id).orElseGet(() -> toKeep(entry, id.shard())));
-            }
-          });
+      for (var shard : entry.shardIds()) {
+        if (entry.stateAt(peer, shard).filter(state -> !isExtra(peer, state)).isPresent()) {
+          var id = entry.replica(shard);
+          held.put(id, balancerState.replicaTarget(id).orElseGet(() -> toKeep(entry, shard)));
+        }
+      }
     }
     return held;
   }

@@ -163,7 +163,7 @@ final class OutageTracker {
     });
     replicas.forEach((peer, outages) -> byKey.put(PREFIX + peer + "/replicas", outages.values()));
     var keys = new HashSet<>(byKey.keySet());
-    keys.addAll(catalog.keys().subMap(PREFIX, PREFIX + Character.MAX_VALUE).keySet());
+    keys.addAll(catalog.keysBelow(PREFIX).keySet());
     var commands = new ArrayList<CatalogCommand>();
     for (var key : keys) {
       var outages = byKey.getOrDefault(key, List.of());

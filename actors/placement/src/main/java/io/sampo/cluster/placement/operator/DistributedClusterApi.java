@@ -28,6 +28,7 @@ import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -50,44 +51,34 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the cluster API in distributed mode. */
-public final class DistributedClusterApi implements ClusterApi {
+/**
+ * Implements the cluster API in distributed mode.
+ *
+ * @param sendFailures has Raft failures by peer URI
+ * @param isFeatureKey selects the metadata keys in which other features store their state
+ */
+public record DistributedClusterApi(
+    PeerId self,
+    RaftGroup group,
+    ClusterStateHolder holder,
+    MetadataCommandClient commands,
+    PeerStatusService statuses,
+    ReadinessCheck readiness,
+    CollectionClusterInfoProvider report,
+    Balancer balancer,
+    PeerRemover remover,
+    TransferProgressTracker transfers,
+    Supplier<Map<String, RaftSendFailureStats>> sendFailures,
+    Predicate<String> isFeatureKey)
+    implements ClusterApi {
   private static final Duration TELEMETRY_TIMEOUT = Duration.ofSeconds(10);
   private static final int LEVEL_OF_REPLICAS = 3;
 
-  private final Dependencies dependencies;
-
-  /**
-   * The cluster API's collaborators.
-   *
-   * @param sendFailures has Raft failures by peer URI
-   * @param isFeatureKey selects the metadata keys in which other features store their state
-   */
-  public record Dependencies(
-      PeerId self,
-      RaftGroup group,
-      ClusterStateHolder metadata,
-      MetadataCommandClient commands,
-      PeerStatusService status,
-      ReadinessCheck readiness,
-      CollectionClusterInfoProvider report,
-      Balancer balancer,
-      PeerRemover remover,
-      TransferProgressTracker transfers,
-      Supplier<Map<String, RaftSendFailureStats>> sendFailures,
-      Predicate<String> isFeatureKey) {}
-
-  public DistributedClusterApi(Dependencies dependencies) {
-    this.dependencies = dependencies;
-  }
-
   @Override
   public Optional<ClusterStatus> status() {
-    var voters = dependencies.group().view().voters();
-    var peers =
-        new TreeMap<PeerId, ClusterStatus.Peer>((a, b) -> Long.compare(a.value(), b.value()));
-    dependencies
-        .metadata()
+    var voters = group.view().voters();
+    var peers = new TreeMap<PeerId, ClusterStatus.Peer>(ReplicaSet.BY_ID);
+    holder
         .state()
         .peers()
         .known()
@@ -97,54 +88,49 @@ public final class DistributedClusterApi implements ClusterApi {
                 new ClusterStatus.Peer(
                     known.uri() + "/", known.version(), voters.contains(known.memberId()))));
     var failures = new HashMap<String, RaftSendFailureStats>();
-    dependencies.sendFailures().get().forEach((uri, failed) -> failures.put(uri + "/", failed));
+    sendFailures.get().forEach((uri, failed) -> failures.put(uri + "/", failed));
     return Optional.of(
-        new ClusterStatus(
-            dependencies.self(),
-            peers,
-            dependencies.status().raft(),
-            dependencies.status().thread(),
-            failures));
+        new ClusterStatus(self, peers, statuses.raft(), statuses.thread(), failures));
   }
 
   @Override
   public CompletionStage<Boolean> recover() {
-    if (dependencies.group().view().leader().isEmpty()) {
+    if (group.view().leader().isEmpty()) {
       return RejectedException.failed(
           new Rejection.Unavailable("no leader is known that could give a snapshot"));
     }
-    return dependencies.group().snapshot().handle((_, _) -> true);
+    return group.snapshot().handle((_, _) -> true);
   }
 
   @Override
   public CompletionStage<Boolean> removePeer(
       PeerId peer, boolean force, @Nullable Duration timeout) {
-    return dependencies.remover().remove(peer, force, timeout);
+    return remover.remove(peer, force, timeout);
   }
 
   @Override
   public CompletionStage<Boolean> drainPeer(PeerId peer, @Nullable Duration timeout) {
-    return dependencies.remover().drain(peer, timeout);
+    return remover.drain(peer, timeout);
   }
 
   @Override
   public CompletionStage<Boolean> cancelDrain(PeerId peer) {
-    return dependencies.balancer().cancelDrain(peer);
+    return balancer.cancelDrain(peer);
   }
 
   @Override
   public CompletionStage<BalanceReport> plan() {
-    return dependencies.balancer().report();
+    return balancer.report();
   }
 
   @Override
   public CompletionStage<Boolean> balance(@Nullable BalanceMode auto) {
-    return dependencies.balancer().change(auto);
+    return balancer.change(auto);
   }
 
   @Override
   public List<String> metadataKeys() {
-    return dependencies.metadata().catalog().state().keys().keySet().stream()
+    return holder.catalog().state().keys().keySet().stream()
         .filter(key -> !isInternal(key))
         .toList();
   }
@@ -154,12 +140,12 @@ public final class DistributedClusterApi implements ClusterApi {
         || BalancerState.isOwn(key)
         || StandbyKey.isOwn(key)
         || VolumeRules.isOwn(key)
-        || dependencies.isFeatureKey().test(key);
+        || isFeatureKey.test(key);
   }
 
   @Override
   public Optional<String> metadata(String key) {
-    return Optional.ofNullable(dependencies.metadata().catalog().state().keys().get(key));
+    return Optional.ofNullable(holder.catalog().state().keys().get(key));
   }
 
   @Override
@@ -174,7 +160,7 @@ public final class DistributedClusterApi implements ClusterApi {
                       + " state, use /cluster/plan, /cluster/peer, /quotas or /backups/schedules")
                   .formatted(CatalogState.RESERVED_PREFIX)));
     }
-    var done = dependencies.commands().execute(new CatalogCommand.SetKey(key, value), timeout);
+    var done = commands.execute(new CatalogCommand.SetKey(key, value), timeout);
     if (!wait) {
       return CompletableFuture.completedFuture(true);
     }
@@ -191,16 +177,15 @@ public final class DistributedClusterApi implements ClusterApi {
 
   @Override
   public CompletionStage<ClusterTelemetry> telemetry(int detailsLevel, @Nullable Duration timeout) {
-    return dependencies
-        .status()
+    return statuses
         .all(detailsLevel, Objects.requireNonNullElse(timeout, TELEMETRY_TIMEOUT))
         .thenApply(reports -> merge(reports, detailsLevel));
   }
 
   private ClusterTelemetry merge(
       SortedMap<Long, Optional<StatusReport>> reports, int detailsLevel) {
-    var peers = new TreeMap<PeerId, Peer>((a, b) -> Long.compare(a.value(), b.value()));
-    var known = dependencies.metadata().state().peers();
+    var peers = new TreeMap<PeerId, Peer>(ReplicaSet.BY_ID);
+    var known = holder.state().peers();
     reports.forEach((peer, report) ->
         peers.put(
             new PeerId(peer),
@@ -208,7 +193,7 @@ public final class DistributedClusterApi implements ClusterApi {
                 known.of(new PeerId(peer)).map(at -> at.uri() + "/").orElse(""),
                 report.map(DistributedClusterApi::details))));
     var collections = new TreeMap<String, List<Shard>>();
-    for (var entry : dependencies.metadata().catalog().state().collections().values()) {
+    for (var entry : holder.catalog().state().collections().values()) {
       var shards = new ArrayList<Shard>();
       if (detailsLevel >= LEVEL_OF_REPLICAS) {
         for (var shard : entry.shardIds()) {
@@ -267,22 +252,21 @@ public final class DistributedClusterApi implements ClusterApi {
 
   @Override
   public CompletionStage<Map<Integer, Digest>> digests(String collection) {
-    return dependencies.report().digests(collection);
+    return report.digests(collection);
   }
 
   @Override
   public CompletionStage<CollectionClusterInfo> collection(String collection) {
-    return dependencies
-        .report()
+    return report
         .of(collection)
         .thenCompose(found ->
             found.transfers().isEmpty()
                 ? CompletableFuture.completedStage(found)
-                : dependencies.transfers().of(collection).thenApply(found::with));
+                : transfers.of(collection).thenApply(found::with));
   }
 
   @Override
   public CompletionStage<Boolean> ready(Duration longest) {
-    return dependencies.readiness().within(longest);
+    return readiness.within(longest);
   }
 }

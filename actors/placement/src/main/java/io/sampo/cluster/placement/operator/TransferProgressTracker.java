@@ -18,7 +18,7 @@ import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.files.ReplicaFileClient;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -76,19 +76,14 @@ public final class TransferProgressTracker {
    * unknown collection.
    */
   public CompletionStage<Map<Long, TransferProgress>> of(String nameOrAlias) {
-    var entry = catalog.state().resolve(nameOrAlias);
-    var asked = new HashMap<Long, CompletableFuture<TransferProgress>>();
-    entry.ifPresent(found ->
-        found
-            .transfers()
-            .forEach(transfer ->
-                asked.put(transfer.number(), progress(found, transfer).toCompletableFuture())));
-    return Futures.all(asked.values())
-        .thenApply(_ -> {
-          var progress = new HashMap<Long, TransferProgress>();
-          asked.forEach((number, response) -> progress.put(number, response.join()));
-          return Map.copyOf(progress);
-        });
+    var found = new ConcurrentHashMap<Long, TransferProgress>();
+    var asked = new ArrayList<CompletionStage<Void>>();
+    for (var entry : catalog.state().resolve(nameOrAlias).stream().toList()) {
+      for (var transfer : entry.transfers()) {
+        asked.add(progress(entry, transfer).thenAccept(one -> found.put(transfer.number(), one)));
+      }
+    }
+    return Futures.all(asked).thenApply(_ -> Map.copyOf(found));
   }
 
   private CompletionStage<TransferProgress> progress(

@@ -64,8 +64,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   }
 
   private Stream<PeerId> activePeers(ReplicaId shard) {
-    return catalog.state().collection(shard.collection()).stream()
-        .flatMap(entry -> entry.holders(shard.shard(), ReplicaState::isActive));
+    return catalog.state().holders(shard, ReplicaState::isActive);
   }
 
   @Override

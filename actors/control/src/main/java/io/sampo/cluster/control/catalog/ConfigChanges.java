@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UnknownVector;
 import io.sampo.storage.schema.CollectionConfig;
@@ -20,37 +21,22 @@ import io.sampo.storage.schema.VectorsConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-sealed interface ConfigChangeResult {
-  /** The resulting configuration, which may equal the old one. */
-  record Changed(CollectionConfig config) implements ConfigChangeResult {}
-
-  record Rejected(Rejection rejection) implements ConfigChangeResult {}
+/**
+ * Changes a collection's configuration. Each method returns the result, which may equal the old
+ * one, or throws a {@link RejectedException}.
+ */
+final class ConfigChanges {
+  private ConfigChanges() {}
 
   /** Applies a PATCH request: sections are merged field by field, and metadata key by key. */
-  static ConfigChangeResult merge(CollectionConfig config, CollectionDiff diff) {
-    var vectors = new LinkedHashMap<>(config.params().vectors().byName());
-    if (diff.vectors() != null) {
-      for (var change : diff.vectors().entrySet()) {
-        var old = vectors.get(change.getKey());
-        if (old == null) {
-          return unknown(change.getKey(), vectors.keySet());
-        }
-        vectors.put(change.getKey(), merge(old, change.getValue()));
-      }
-    }
-    var sparse = new LinkedHashMap<>(config.params().sparseVectors());
-    if (diff.sparseVectors() != null) {
-      for (var change : diff.sparseVectors().entrySet()) {
-        var old = sparse.get(change.getKey());
-        if (old == null) {
-          return unknown(change.getKey(), sparse.keySet());
-        }
-        sparse.put(change.getKey(), merge(old, change.getValue()));
-      }
-    }
+  static CollectionConfig merge(CollectionConfig config, CollectionDiff diff) {
+    var vectors =
+        merge(config.params().vectors().byName(), diff.vectors(), ConfigChanges::mergeDense);
+    var sparse =
+        merge(config.params().sparseVectors(), diff.sparseVectors(), ConfigChanges::mergeSparse);
     var merged =
         new CollectionConfig(
             merge(
@@ -72,17 +58,27 @@ sealed interface ConfigChangeResult {
             config.settings(),
             config.versions());
     try {
-      return new Changed(merged.withSettingsFrom(diff.metadata()));
+      return merged.withSettingsFrom(diff.metadata());
     } catch (InvalidSettingException e) {
-      return new Rejected(new Rejection.BadInput(e.getMessage()));
+      throw badInput(e.getMessage());
     }
   }
 
-  private static Rejected unknown(String vector, Set<String> existing) {
-    return new Rejected(new UnknownVector(vector, existing).notExisting());
+  private static <V, D> Map<String, V> merge(
+      Map<String, V> vectors, @Nullable Map<String, D> diffs, BiFunction<V, D, V> mergeOne) {
+    var merged = new LinkedHashMap<>(vectors);
+    for (var diff : Objects.requireNonNullElse(diffs, Map.<String, D>of()).entrySet()) {
+      var old = merged.get(diff.getKey());
+      if (old == null) {
+        throw new RejectedException(
+            new UnknownVector(diff.getKey(), merged.keySet()).notExisting());
+      }
+      merged.put(diff.getKey(), mergeOne.apply(old, diff.getValue()));
+    }
+    return merged;
   }
 
-  private static VectorParams merge(VectorParams old, VectorDiff diff) {
+  private static VectorParams mergeDense(VectorParams old, VectorDiff diff) {
     return new VectorParams(
         old.size(),
         old.distance(),
@@ -97,7 +93,7 @@ sealed interface ConfigChangeResult {
         old.multivector());
   }
 
-  private static SparseVectorParams merge(SparseVectorParams old, SparseVectorParams diff) {
+  private static SparseVectorParams mergeSparse(SparseVectorParams old, SparseVectorParams diff) {
     var oldIndex = old.index();
     var newIndex = diff.index();
     var index =
@@ -172,63 +168,56 @@ sealed interface ConfigChangeResult {
   }
 
   /** Adds a named vector. Adding an identical one again is a no-op. */
-  static ConfigChangeResult addVector(CollectionConfig config, String name, NewVector vector) {
+  static CollectionConfig addVector(CollectionConfig config, String name, NewVector vector) {
     var params = config.params();
-    var dense = params.vectors().byName().get(name);
-    var sparse = params.sparseVectors().get(name);
+    var dense = new LinkedHashMap<>(params.vectors().byName());
+    var sparse = new LinkedHashMap<>(params.sparseVectors());
+    var existing = NewVector.of(params).get(name);
+    if (vector.equals(existing)) {
+      return config;
+    }
     return switch (vector) {
-      case NewVector.Dense _ when sparse != null ->
-          exists("Vector `" + name + "` already exists as a sparse vector");
       case NewVector.Dense(var size, var distance, var multi, var datatype) -> {
-        if (dense != null) {
-          boolean same =
-              dense.size() == size
-                  && dense.distance() == distance
-                  && dense.multivector() == multi
-                  && dense.datatype() == datatype;
-          yield same
-              ? new Changed(config)
-              : exists("Vector `" + name + "` already exists with a different configuration");
+        if (sparse.containsKey(name)) {
+          throw badInput("Vector `" + name + "` already exists as a sparse vector");
         }
-        var vectors = new LinkedHashMap<>(params.vectors().byName());
-        vectors.put(
-            name, new VectorParams(size, distance, null, null, null, null, datatype, multi));
-        yield new Changed(
-            withVectors(config, new VectorsConfig(false, vectors), params.sparseVectors()));
+        if (existing != null) {
+          throw badInput("Vector `" + name + "` already exists with a different configuration");
+        }
+        dense.put(name, new VectorParams(size, distance, null, null, null, null, datatype, multi));
+        yield withVectors(config, new VectorsConfig(false, dense), sparse);
       }
-      case NewVector.Sparse _ when dense != null ->
-          exists("Vector `" + name + "` already exists as a dense vector");
-      case NewVector.Sparse _ when name.isEmpty() ->
-          new Rejected(new Rejection.BadInput("Sparse vector name cannot be empty"));
       case NewVector.Sparse(var modifier, var datatype) -> {
+        if (dense.containsKey(name)) {
+          throw badInput("Vector `" + name + "` already exists as a dense vector");
+        }
+        if (name.isEmpty()) {
+          throw badInput("Sparse vector name cannot be empty");
+        }
+        if (existing != null) {
+          throw badInput(
+              "Sparse vector `" + name + "` already exists with a different configuration");
+        }
         var index =
             datatype == null ? null : new SparseVectorParams.Index(null, null, null, datatype);
-        var wanted = new SparseVectorParams(index, modifier);
-        if (sparse != null) {
-          yield vector.equals(NewVector.of(params).get(name))
-              ? new Changed(config)
-              : exists(
-                  "Sparse vector `" + name + "` already exists with a different configuration");
-        }
-        var all = new LinkedHashMap<>(params.sparseVectors());
-        all.put(name, wanted);
-        yield new Changed(withVectors(config, params.vectors(), all));
+        sparse.put(name, new SparseVectorParams(index, modifier));
+        yield withVectors(config, params.vectors(), sparse);
       }
     };
   }
 
-  private static Rejected exists(String text) {
-    return new Rejected(new Rejection.BadInput(text));
+  private static RejectedException badInput(String text) {
+    return new RejectedException(new Rejection.BadInput(text));
   }
 
   /** Removes a named vector, if it exists. */
-  static ConfigChangeResult dropVector(CollectionConfig config, String name) {
+  static CollectionConfig dropVector(CollectionConfig config, String name) {
     var vectors = new LinkedHashMap<>(config.params().vectors().byName());
     var sparse = new LinkedHashMap<>(config.params().sparseVectors());
     boolean single = config.params().vectors().single() && !vectors.containsKey(name);
     vectors.remove(name);
     sparse.remove(name);
-    return new Changed(withVectors(config, new VectorsConfig(single, vectors), sparse));
+    return withVectors(config, new VectorsConfig(single, vectors), sparse);
   }
 
   private static CollectionConfig withVectors(

@@ -1,7 +1,8 @@
-package io.sampo.cluster.control.metadata;
+package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.cluster.wire.ConnectFailure;

@@ -1,4 +1,4 @@
-package io.sampo.cluster.control.metadata;
+package io.sampo.cluster.control.membership;
 
 import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,7 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.MemoryStore;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
+import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
