@@ -5,7 +5,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The growing posting lists of a payload index, by term id. A single row takes four bytes, a few
- * rows use a count-prefixed array, and many rows use a bitmap.
+ * rows use a count-prefixed array, and many rows use a bitmap with an array of the latest ones.
  */
 final class PostingLists implements PostingListReader {
   /** Heap size of an empty bitmap with its first container. */
@@ -13,6 +13,9 @@ final class PostingLists implements PostingListReader {
 
   /** Heap estimate per bitmap row: two bytes in a sparse container, plus spare capacity. */
   private static final int MAX_BYTES_PER_BITMAP_ROW = 3;
+
+  /** Rows enter a bitmap in batches, because reaching its end takes several cache misses. */
+  private static final int MAX_PENDING_ROWS = 31;
 
   private final IndexHeapAccounting memory;
 
@@ -31,6 +34,10 @@ final class PostingLists implements PostingListReader {
   private @Nullable RoaringBitmap[] bitmaps = new RoaringBitmap[16];
   private int terms;
 
+  /** Keeps the JIT from removing the reads of {@link #addAll}. */
+  @SuppressWarnings("UnusedVariable")
+  private int prefetched;
+
   PostingLists(IndexHeapAccounting memory) {
     this.memory = memory;
   }
@@ -47,36 +54,54 @@ final class PostingLists implements PostingListReader {
       return;
     }
     lasts[term] = row;
-    var bitmap = bitmaps[term];
-    if (bitmap != null) {
-      bitmap.add(row);
-      growBitmaps(MAX_BYTES_PER_BITMAP_ROW);
-      return;
-    }
     int[] array = arrays[term];
     if (array == null) {
       array = memory.ints(4);
-      array[0] = 1;
-      array[1] = last;
+      array[++array[0]] = last;
+      arrays[term] = array;
+    } else if (array[0] + 1 == array.length) {
+      array = makeRoom(term, array);
       arrays[term] = array;
     }
+    array[++array[0]] = row;
+  }
+
+  /**
+   * Adds a row to the first {@code count} of these terms. It reads their lists first, in a loop
+   * whose cache misses overlap, unlike those of {@link #add}.
+   */
+  void addAll(int[] ids, int count, int row) {
+    int sum = 0;
+    for (int i = 0; i < count; i++) {
+      int term = Math.min(ids[i], lasts.length - 1); // a new term may have no place yet
+      int[] array = arrays[term];
+      sum += lasts[term] + (array == null ? 0 : array[0]);
+    }
+    prefetched += sum;
+    for (int i = 0; i < count; i++) {
+      add(ids[i], row);
+    }
+  }
+
+  /** Enlarges a term's full array, or moves its rows to the bitmap. Returns the array to use. */
+  private int[] makeRoom(int term, int[] array) {
     int count = array[0];
-    if (count == MAX_ARRAY_ROWS) {
-      bitmap = RoaringBitmap.bitmapOfRange(0, 0);
+    var bitmap = bitmaps[term];
+    if (bitmap != null) {
       bitmap.addN(array, 1, count);
-      bitmap.add(row);
-      bitmaps[term] = bitmap;
-      arrays[term] = null;
-      memory.free(array);
-      growBitmaps(size(bitmap));
-      return;
+      array[0] = 0;
+      growBitmaps((long) MAX_BYTES_PER_BITMAP_ROW * count);
+      return array;
     }
-    if (count + 1 == array.length) {
-      array = memory.resize(array, Math.min(array.length * 2, MAX_ARRAY_ROWS + 1));
-      arrays[term] = array;
+    if (count < MAX_ARRAY_ROWS) {
+      return memory.resize(array, Math.min(array.length * 2, MAX_ARRAY_ROWS + 1));
     }
-    array[count + 1] = row;
-    array[0] = count + 1;
+    bitmap = new RoaringBitmap();
+    bitmap.addN(array, 1, count);
+    bitmaps[term] = bitmap;
+    memory.free(array);
+    growBitmaps(size(bitmap));
+    return memory.ints(MAX_PENDING_ROWS + 1);
   }
 
   /**
@@ -108,24 +133,18 @@ final class PostingLists implements PostingListReader {
   @Override
   public int count(int term) {
     var bitmap = bitmaps[term];
-    if (bitmap != null) {
-      return bitmap.getCardinality();
-    }
     int[] array = arrays[term];
-    return array == null ? 1 : array[0];
+    return array == null ? 1 : array[0] + (bitmap == null ? 0 : bitmap.getCardinality());
   }
 
   @Override
   public int count(int term, RoaringBitmap among) {
-    var bitmap = bitmaps[term];
-    if (bitmap != null) {
-      return RoaringBitmap.andCardinality(bitmap, among);
-    }
     int[] array = arrays[term];
     if (array == null) {
       return among.contains(lasts[term]) ? 1 : 0;
     }
-    int count = 0;
+    var bitmap = bitmaps[term];
+    int count = bitmap == null ? 0 : RoaringBitmap.andCardinality(bitmap, among);
     for (int i = 1; i <= array[0]; i++) {
       count += among.contains(array[i]) ? 1 : 0;
     }
@@ -138,7 +157,8 @@ final class PostingLists implements PostingListReader {
     int[] array = arrays[term];
     if (bitmap != null) {
       set.add(bitmap);
-    } else if (array != null) {
+    }
+    if (array != null) {
       set.add(array, 1, array[0] + 1);
     } else {
       set.add(lasts[term]);
@@ -148,11 +168,8 @@ final class PostingLists implements PostingListReader {
   @Override
   public RoaringBitmap rows(int term) {
     var bitmap = bitmaps[term];
-    if (bitmap != null) {
-      return bitmap.clone();
-    }
+    var rows = bitmap == null ? new RoaringBitmap() : bitmap.clone();
     int[] array = arrays[term];
-    var rows = new RoaringBitmap();
     if (array == null) {
       rows.add(lasts[term]);
     } else {

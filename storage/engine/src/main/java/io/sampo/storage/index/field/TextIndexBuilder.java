@@ -9,6 +9,9 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** A growing {@link TextIndex} on the heap. */
 final class TextIndexBuilder implements ValueToRowsIndex.Builder {
+  /** More than the cache misses that a processor can have under way. */
+  private static final int MAX_PENDING_TERMS = 64;
+
   private final TextAnalyzer analysis;
   private final TermDictionary terms;
   private final PostingLists rows;
@@ -16,10 +19,16 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
   private final PhraseMatchForwardIndex.@Nullable Builder phrases;
   private final TermFrequencies.@Nullable Builder frequencies;
 
+  /** Terms of the current text whose posting lists lack its row. */
+  private final int[] pending;
+
+  private int pendingCount;
+
   TextIndexBuilder(FieldSchema.TextParams params, IndexHeapAccounting memory) {
     analysis = new TextAnalyzer(params);
     terms = new TermDictionary(memory);
     rows = new PostingLists(memory);
+    pending = memory.ints(MAX_PENDING_TERMS);
     phrases = TextIndex.hasPhrases(params) ? new PhraseMatchForwardIndex.Builder(memory) : null;
     frequencies = params.ranks() ? new TermFrequencies.Builder(memory) : null;
   }
@@ -45,11 +54,21 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
     if (analysis.hasGrams(text)) {
       addGrams(row, text);
     }
+    post(row);
+  }
+
+  /** Adds the row to the posting lists of the pending terms. */
+  private void post(int row) {
+    rows.addAll(pending, pendingCount, row);
+    pendingCount = 0;
   }
 
   private int add(int row, byte[] token, int length, boolean hasPosition) {
     int term = terms.add(token, 0, length);
-    rows.add(term, row);
+    pending[pendingCount++] = term;
+    if (pendingCount == pending.length) {
+      post(row);
+    }
     if (phrases != null && hasPosition) {
       phrases.add(row, term);
     }
