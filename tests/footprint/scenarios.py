@@ -21,6 +21,7 @@ from .kinds import growth, kinds
 from .layouts import replicas, second_replica, shards
 from .life import life, throughput, wide
 from .live import overwrites, rush, stream
+from .loads import warm_load
 from .multivectors import multivectors
 from .narrow import narrow
 from .neighbours import neighbours
@@ -245,7 +246,7 @@ SCENARIOS: dict[str, Scenario] = {
         *(many, fields, bm25, narrow, churn, multivectors),
         *(chunks, tokens, learned_sparse, datatypes, tiny),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
-        *(load_command, import_command),
+        *(warm_load, load_command, import_command),
         *(shards, replicas, second_replica, neighbours, trickle, sparse),
         *(stream, rush, overwrites, writes, quiet, first_searches, aging),
         *(cluster, failover, election, restart, edits, keys, reshard, standby),
