@@ -3,6 +3,7 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.function.Function;
  * element, point-level conditions never match, and neither does an empty {@code should}.
  */
 record ArrayElementPredicates(
-    FilterCompileBudget limits, Function<Condition.Field, CborObjectPredicate> fields) {
+    FilterCompileBudget limits, Function<Condition.Field, CborPredicate> fields) {
   /**
    * Largest estimated cost of a nested filter that runs without timeout checks. For a costlier
    * filter, the request's deadline is checked for every array element.
@@ -22,16 +23,15 @@ record ArrayElementPredicates(
   private static final int MAX_UNCHECKED_SIZE = 64;
 
   /** Returns a predicate that holds if any object in the array satisfies the inner filter. */
-  CborObjectPredicate nested(Condition.Nested nested) {
+  CborPredicate nested(Condition.Nested nested) {
     var path = new PayloadPathEvaluator(nested.key().each());
     var test = filter(nested.filter());
     var inner = ConditionCost.of(nested) > MAX_UNCHECKED_SIZE ? checkingTimeout(test) : test;
-    PayloadPathEvaluator.Visitor visitor =
-        (bytes, at) -> Cbor.isMap(bytes, at) && inner.test(bytes, at);
+    CborPredicate visitor = (bytes, at) -> Cbor.isMap(bytes, at) && inner.test(bytes, at);
     return (bytes, at) -> path.visit(bytes, at, visitor) == Outcome.STOPPED;
   }
 
-  private CborObjectPredicate checkingTimeout(CborObjectPredicate test) {
+  private CborPredicate checkingTimeout(CborPredicate test) {
     var deadline = limits.deadline();
     return (bytes, at) -> {
       deadline.check();
@@ -39,8 +39,8 @@ record ArrayElementPredicates(
     };
   }
 
-  private CborObjectPredicate filter(Filter filter) {
-    var clauses = new ArrayList<CborObjectPredicate>();
+  private CborPredicate filter(Filter filter) {
+    var clauses = new ArrayList<CborPredicate>();
     if (filter.must() != null) {
       clauses.add(atLeast(filter.must(), filter.must().size()));
     }
@@ -54,15 +54,14 @@ record ArrayElementPredicates(
     if (filter.minShould() != null) {
       clauses.add(atLeast(filter.minShould().conditions(), filter.minShould().minCount()));
     }
-    return atLeast(clauses.toArray(CborObjectPredicate[]::new), clauses.size());
+    return atLeast(clauses.toArray(CborPredicate[]::new), clauses.size());
   }
 
-  private CborObjectPredicate atLeast(List<Condition> conditions, long wanted) {
-    return atLeast(
-        conditions.stream().map(this::condition).toArray(CborObjectPredicate[]::new), wanted);
+  private CborPredicate atLeast(List<Condition> conditions, long wanted) {
+    return atLeast(conditions.stream().map(this::condition).toArray(CborPredicate[]::new), wanted);
   }
 
-  private static CborObjectPredicate atLeast(CborObjectPredicate[] tests, long wanted) {
+  private static CborPredicate atLeast(CborPredicate[] tests, long wanted) {
     return (bytes, at) -> {
       long missing = wanted;
       for (int i = 0; i < tests.length && missing > 0 && missing <= tests.length - i; i++) {
@@ -74,7 +73,7 @@ record ArrayElementPredicates(
     };
   }
 
-  private CborObjectPredicate condition(Condition condition) {
+  private CborPredicate condition(Condition condition) {
     limits.addCondition();
     return switch (condition) {
       case Condition.Field field -> fields.apply(field);

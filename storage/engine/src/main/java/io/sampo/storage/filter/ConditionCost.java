@@ -2,8 +2,6 @@ package io.sampo.storage.filter;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the cost of evaluating a filter condition on one value. A simple condition costs 1, and
@@ -31,11 +29,6 @@ final class ConditionCost {
   }
 
   private static long of(Filter filter) {
-    var minShould = filter.minShould() == null ? null : filter.minShould().conditions();
-    return of(filter.must()) + of(filter.should()) + of(filter.mustNot()) + of(minShould);
-  }
-
-  private static long of(@Nullable List<Condition> conditions) {
-    return conditions == null ? 0 : conditions.stream().mapToLong(ConditionCost::of).sum();
+    return filter.conditions().mapToLong(ConditionCost::of).sum();
   }
 }

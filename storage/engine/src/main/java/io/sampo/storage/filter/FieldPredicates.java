@@ -4,20 +4,20 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.ValuesCount;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
-import io.sampo.storage.payload.PayloadPathEvaluator.Visitor;
 
 /** Compiles field conditions into predicates that read the payload instead of an index. */
 final class FieldPredicates {
   private FieldPredicates() {}
 
-  static CborObjectPredicate isEmpty(Condition.IsEmpty condition) {
+  static CborPredicate isEmpty(Condition.IsEmpty condition) {
     return none(
         new PayloadPathEvaluator(condition.key()), (bytes, at) -> !isNullOrEmptyArray(bytes, at));
   }
 
-  static CborObjectPredicate isNull(Condition.IsNull condition) {
+  static CborPredicate isNull(Condition.IsNull condition) {
     return any(new PayloadPathEvaluator(condition.key()), FieldPredicates::isOrHasNull, false);
   }
 
@@ -26,7 +26,7 @@ final class FieldPredicates {
    * them, in that order, is evaluated. Otherwise the match, range and geo clauses are combined with
    * OR.
    */
-  static CborObjectPredicate field(Condition.Field field) {
+  static CborPredicate field(Condition.Field field) {
     var path = new PayloadPathEvaluator(field.key());
     if (field.valuesCount() != null) {
       var count = field.valuesCount();
@@ -41,17 +41,17 @@ final class FieldPredicates {
       return any(path, (bytes, at) -> isOrHasNull(bytes, at) == wanted, !wanted);
     }
     var tests = ValuePredicates.of(field);
-    var test = tests.size() == 1 ? tests.getFirst() : anyOf(tests.toArray(ValuePredicate[]::new));
+    var test = tests.size() == 1 ? tests.getFirst() : anyOf(tests.toArray(CborPredicate[]::new));
     return anyValue(field.key(), test);
   }
 
   /** Matches if a value at the path, or an element of an array there, passes the test. */
-  static CborObjectPredicate anyValue(JsonPath key, ValuePredicate test) {
-    return any(new PayloadPathEvaluator(key), (bytes, at) -> isOrHas(bytes, at, test), false);
+  static CborPredicate anyValue(JsonPath key, CborPredicate test) {
+    return any(new PayloadPathEvaluator(key), (bytes, at) -> Cbor.isOrHas(bytes, at, test), false);
   }
 
-  private static CborObjectPredicate any(
-      PayloadPathEvaluator path, Visitor visitor, boolean whenMissing) {
+  private static CborPredicate any(
+      PayloadPathEvaluator path, CborPredicate visitor, boolean whenMissing) {
     return (bytes, at) ->
         switch (path.visit(bytes, at, visitor)) {
           case NOTHING -> whenMissing;
@@ -60,11 +60,11 @@ final class FieldPredicates {
         };
   }
 
-  private static CborObjectPredicate none(PayloadPathEvaluator path, Visitor visitor) {
+  private static CborPredicate none(PayloadPathEvaluator path, CborPredicate visitor) {
     return (bytes, at) -> path.visit(bytes, at, visitor) != Outcome.STOPPED;
   }
 
-  private static ValuePredicate anyOf(ValuePredicate[] tests) {
+  private static CborPredicate anyOf(CborPredicate[] tests) {
     return (bytes, at) -> {
       for (var test : tests) {
         if (test.test(bytes, at)) {
@@ -75,23 +75,8 @@ final class FieldPredicates {
     };
   }
 
-  /** Tests the CBOR value at offset {@code at}, or each direct element if it is an array. */
-  private static boolean isOrHas(byte[] bytes, int at, ValuePredicate test) {
-    if (!Cbor.isArray(bytes, at)) {
-      return test.test(bytes, at);
-    }
-    int element = Cbor.content(bytes, at);
-    for (int i = Cbor.count(bytes, at); i > 0; i--) {
-      if (test.test(bytes, element)) {
-        return true;
-      }
-      element = Cbor.skip(bytes, element);
-    }
-    return false;
-  }
-
   private static boolean isOrHasNull(byte[] bytes, int at) {
-    return isOrHas(bytes, at, Cbor::isNull);
+    return Cbor.isOrHas(bytes, at, Cbor::isNull);
   }
 
   private static boolean isNullOrEmptyArray(byte[] bytes, int at) {

@@ -3,6 +3,7 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.GeoPredicates;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.ArrayList;
@@ -148,7 +149,7 @@ record FilterCompiler(
       }
       var matcher = rows.indexes().matcher(field);
       if (matcher != null) {
-        return payload(field, FieldPredicates.anyValue(field.key(), matcher::visit), PAYLOAD_COST);
+        return payload(field, FieldPredicates.anyValue(field.key(), matcher), PAYLOAD_COST);
       }
     }
     var unloadedBefore = rows.indexes().unloadedFor(condition);
@@ -284,7 +285,7 @@ record FilterCompiler(
         row -> ids.contains(row.id()), ID_COST, new Cardinality(0, expected, bound));
   }
 
-  private CompiledClause payload(Condition condition, CborObjectPredicate test, int cost) {
+  private CompiledClause payload(Condition condition, CborPredicate test, int cost) {
     long size = ConditionCost.of(condition);
     return CompiledClause.tested(
         row -> {

@@ -5,6 +5,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -21,8 +22,7 @@ final class NestedIndexPredicates {
   private final Map<JsonPath, FieldSchema> schemas;
   private final JsonPath array;
   private final FilterCompileBudget limits;
-  private final IdentityHashMap<Condition.Field, CborObjectPredicate> fields =
-      new IdentityHashMap<>();
+  private final IdentityHashMap<Condition.Field, CborPredicate> fields = new IdentityHashMap<>();
 
   private NestedIndexPredicates(
       SegmentPayloadIndexes indexes, JsonPath array, FilterCompileBudget limits) {
@@ -33,7 +33,7 @@ final class NestedIndexPredicates {
   }
 
   /** Returns the predicate, or {@code null} if one of the conditions has to be looked up. */
-  static @Nullable CborObjectPredicate of(
+  static @Nullable CborPredicate of(
       Condition.Nested nested, SegmentPayloadIndexes indexes, FilterCompileBudget limits) {
     var compiler = new NestedIndexPredicates(indexes, nested.key().each(), limits);
     return compiler.compile(nested.filter())
@@ -64,7 +64,7 @@ final class NestedIndexPredicates {
     return test != null;
   }
 
-  private @Nullable CborObjectPredicate predicate(Condition.Field field) {
+  private @Nullable CborPredicate predicate(Condition.Field field) {
     var rooted = NestedFilterPlan.fromRoot(field, array);
     var schema = schemas.get(rooted.key());
     var nestedIn = schema == null ? null : schema.params().nested();
@@ -75,7 +75,7 @@ final class NestedIndexPredicates {
       return FieldPredicates.field(field);
     }
     var matcher = indexes.matcher(asList(rooted));
-    return matcher == null ? null : FieldPredicates.anyValue(field.key(), matcher::visit);
+    return matcher == null ? null : FieldPredicates.anyValue(field.key(), matcher);
   }
 
   /** Rewrites a match of one keyword as a list, because indexes have matchers only for lists. */

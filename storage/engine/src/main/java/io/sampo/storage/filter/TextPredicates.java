@@ -1,6 +1,7 @@
 package io.sampo.storage.filter;
 
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.SequenceSearch;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.text.TextAnalyzer;
@@ -18,17 +19,17 @@ final class TextPredicates {
 
   private TextPredicates() {}
 
-  static ValuePredicate all(String text) {
+  static CborPredicate all(String text) {
     var wanted = new HashSet<>(ANALYSIS.query(text));
     return test(wanted.isEmpty(), words -> new HashSet<>(words).containsAll(wanted));
   }
 
-  static ValuePredicate any(String text) {
+  static CborPredicate any(String text) {
     var wanted = new HashSet<>(ANALYSIS.query(text));
     return test(wanted.isEmpty(), words -> words.stream().anyMatch(wanted::contains));
   }
 
-  static ValuePredicate phrase(String text) {
+  static CborPredicate phrase(String text) {
     var wanted = ANALYSIS.query(text);
     var ids = new HashMap<String, Integer>();
     wanted.forEach(word -> ids.putIfAbsent(word, ids.size()));
@@ -44,7 +45,7 @@ final class TextPredicates {
         });
   }
 
-  private static ValuePredicate test(boolean isVain, Predicate<List<String>> words) {
+  private static CborPredicate test(boolean isVain, Predicate<List<String>> words) {
     return (bytes, at) ->
         !isVain && Cbor.isString(bytes, at) && words.test(ANALYSIS.query(Cbor.string(bytes, at)));
   }

@@ -4,6 +4,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.CborReader;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.GeoPredicates;
@@ -20,8 +21,8 @@ final class ValuePredicates {
   private ValuePredicates() {}
 
   /** Returns one predicate per match, range or geo clause of the condition, to be ORed. */
-  static List<ValuePredicate> of(Condition.Field field) {
-    var tests = new ArrayList<ValuePredicate>();
+  static List<CborPredicate> of(Condition.Field field) {
+    var tests = new ArrayList<CborPredicate>();
     if (field.match() != null) {
       tests.add(match(field.match()));
     }
@@ -43,11 +44,11 @@ final class ValuePredicates {
     return tests;
   }
 
-  private static ValuePredicate place(GeoPredicates.GeoPredicate test) {
+  private static CborPredicate place(GeoPredicates.GeoPredicate test) {
     return (bytes, at) -> GeoPredicates.test(bytes, at, test);
   }
 
-  private static ValuePredicate match(Match match) {
+  private static CborPredicate match(Match match) {
     return switch (match) {
       case Match.Keyword(var value) -> {
         byte[] wanted = utf8(value);
@@ -88,14 +89,14 @@ final class ValuePredicates {
     };
   }
 
-  private static ValuePredicate exceptInt(Set<Long> values) {
+  private static CborPredicate exceptInt(Set<Long> values) {
     return (bytes, at) ->
         Cbor.type(bytes, at) == CborReader.Type.INTEGER
             ? !values.contains(Cbor.integer(bytes, at))
             : !Cbor.isNull(bytes, at);
   }
 
-  private static ValuePredicate datetimeRange(DatetimeRange range) {
+  private static CborPredicate datetimeRange(DatetimeRange range) {
     return (bytes, at) -> {
       if (!Cbor.isString(bytes, at)) {
         return false;

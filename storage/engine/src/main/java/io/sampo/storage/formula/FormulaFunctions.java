@@ -4,6 +4,7 @@ import static io.sampo.storage.formula.FormulaErrors.finite;
 import static io.sampo.storage.formula.FormulaErrors.shown;
 
 import io.sampo.storage.model.Expression;
+import java.util.function.DoubleUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles the math functions of a formula, with checks for non-finite results. */
@@ -14,29 +15,20 @@ final class FormulaFunctions {
     return switch (function) {
       case NEG -> point -> -argument.of(point);
       case ABS -> point -> Math.abs(argument.of(point));
-      case SQRT ->
-          point -> {
-            double x = argument.of(point);
-            double result = Math.sqrt(x);
-            return Double.isFinite(result) ? result : finite(result, "√" + shown(x));
-          };
-      case EXP -> checked("exp", argument, Math::exp);
-      case LOG10 -> checked("log10", argument, Math::log10);
-      case LN -> checked("ln", argument, Math::log);
-      case ACOSH -> checked("acosh", argument, FormulaFunctions::acosh);
+      case SQRT -> checked("√%s", argument, Math::sqrt);
+      case EXP -> checked("exp(%s)", argument, Math::exp);
+      case LOG10 -> checked("log10(%s)", argument, Math::log10);
+      case LN -> checked("ln(%s)", argument, Math::log);
+      case ACOSH -> checked("acosh(%s)", argument, FormulaFunctions::acosh);
     };
   }
 
-  private interface Function {
-    double of(double x);
-  }
-
   private static CompiledExpression checked(
-      String name, CompiledExpression argument, Function function) {
+      String format, CompiledExpression argument, DoubleUnaryOperator function) {
     return point -> {
       double x = argument.of(point);
-      double result = function.of(x);
-      return Double.isFinite(result) ? result : finite(result, name + "(" + shown(x) + ")");
+      double result = function.applyAsDouble(x);
+      return Double.isFinite(result) ? result : finite(result, format.formatted(shown(x)));
     };
   }
 

@@ -4,13 +4,13 @@ import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.GeoPredicates;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,18 +96,18 @@ final class VariableResolver {
       var payload = point.payload();
       var index = point.indexType(path);
       double[] result = {Double.NaN};
-      forEachValue(
-          reader,
-          payload,
-          at -> {
-            if (isIndexed(index, payload, at)) {
-              var found = decoder.read(payload, at);
+      CborPredicate collect =
+          (bytes, at) -> {
+            if (!Cbor.isNull(bytes, at) && isIndexed(index, bytes, at)) {
+              var found = decoder.read(bytes, at);
               if (found == null) {
                 throw FormulaErrors.noValue(type, name, otherType);
               }
               result[0] = Double.isNaN(result[0]) ? found : combine.applyAsDouble(result[0], found);
             }
-          });
+            return false;
+          };
+      reader.visit(payload, 0, (bytes, at) -> Cbor.isOrHas(bytes, at, collect));
       if (!Double.isNaN(result[0])) {
         return result[0];
       }
@@ -130,25 +130,6 @@ final class VariableResolver {
       throw FormulaErrors.noValue(type, name, otherType);
     }
     return value;
-  }
-
-  /** Passes the offset of each non-null value or array element at the path to {@code action}. */
-  private static void forEachValue(
-      PayloadPathEvaluator reader, byte[] payload, IntConsumer action) {
-    reader.visit(
-        payload,
-        0,
-        (bytes, at) -> {
-          boolean isArray = Cbor.isArray(bytes, at);
-          int element = isArray ? Cbor.content(bytes, at) : at;
-          for (int left = isArray ? Cbor.count(bytes, at) : 1; left > 0; left--) {
-            if (!Cbor.isNull(bytes, element)) {
-              action.accept(element);
-            }
-            element = Cbor.skip(bytes, element);
-          }
-          return false;
-        });
   }
 
   /**

@@ -6,6 +6,7 @@ import io.sampo.storage.model.VectorValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntToDoubleFunction;
 import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -49,17 +50,14 @@ public record Bm25(TextAnalyzer analysis, double k, double b, double averageLeng
     return vector(terms, _ -> 1);
   }
 
-  private interface Weight {
-    double of(int count);
-  }
-
-  private static VectorValue.Sparse vector(Map<Integer, Integer> counts, Weight weight) {
+  private static VectorValue.Sparse vector(
+      Map<Integer, Integer> counts, IntToDoubleFunction weight) {
     var indices = new int[counts.size()];
     var values = new float[indices.length];
     int i = 0;
     for (var term : counts.entrySet()) {
       indices[i] = term.getKey();
-      values[i++] = (float) weight.of(term.getValue());
+      values[i++] = (float) weight.applyAsDouble(term.getValue());
     }
     return new VectorValue.Sparse(indices, values);
   }

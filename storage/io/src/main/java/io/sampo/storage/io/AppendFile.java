@@ -30,7 +30,7 @@ public final class AppendFile implements AutoCloseable {
   private final Checksums checksums;
 
   private volatile @Nullable DiskFile file;
-  private volatile MemorySegment[] chunks;
+  private volatile MemorySegment[] chunks = {};
 
   /** One mapping of the entire sealed file, of which the chunks are slices. */
   private volatile MemorySegment whole = MemorySegment.NULL;
@@ -61,20 +61,17 @@ public final class AppendFile implements AutoCloseable {
       long chunkBytes,
       @Nullable DiskFile file,
       Checksums checksums,
-      MemorySegment[] chunks,
       long lengthBytes) {
     this.disk = disk;
     this.path = path;
     this.chunkBytes = chunkBytes;
     this.file = file;
     this.checksums = checksums;
-    this.chunks = chunks;
     this.lengthBytes = lengthBytes;
   }
 
   public static AppendFile create(Disk disk, Path path, long chunkBytes) {
-    return new AppendFile(
-        disk, path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
+    return new AppendFile(disk, path, chunkBytes, disk.create(path), new Checksums(), 0);
   }
 
   /**
@@ -100,9 +97,7 @@ public final class AppendFile implements AutoCloseable {
     try {
       var checksums = Checksums.verify(file, extent);
       file.truncate(extent.lengthBytes());
-      var opened =
-          new AppendFile(
-              disk, path, chunkBytes, file, checksums, new MemorySegment[0], extent.lengthBytes());
+      var opened = new AppendFile(disk, path, chunkBytes, file, checksums, extent.lengthBytes());
       opened.id = extent.id();
       opened.sharesId = true;
       opened.mapUpTo(extent.lengthBytes());
@@ -122,9 +117,7 @@ public final class AppendFile implements AutoCloseable {
       if (file.size() > length) {
         file.truncate(length);
       }
-      var opened =
-          new AppendFile(
-              disk, path, chunkBytes, null, new Checksums(), new MemorySegment[0], length);
+      var opened = new AppendFile(disk, path, chunkBytes, null, new Checksums(), length);
       opened.id = extent.id();
       opened.mapWhole(file);
       opened.settledBytes = length;

@@ -34,9 +34,10 @@ final class Checksums {
       buffer.clear().limit((int) Math.min(buffer.capacity(), length - at));
       read(file, buffer, at);
       checksums.update(buffer.flip());
-      checksums.checkBlocks(file, extent);
+      if (!checksums.isLastBlockGood(extent)) {
+        throw damaged(file.path(), checksums.full.size() - 1);
+      }
     }
-    checksums.checkBlocks(file, extent);
     if (!checksums.values().equals(extent.blockCrcs())) {
       throw damaged(file.path(), extent.blockCrcs().size() - 1);
     }
@@ -93,12 +94,6 @@ final class Checksums {
 
   void dropLastBlock() {
     full.removeLast();
-  }
-
-  private void checkBlocks(DiskFile file, FileLengthAndChecksums extent) {
-    if (!isLastBlockGood(extent)) {
-      throw damaged(file.path(), full.size() - 1);
-    }
   }
 
   static StorageException damaged(Path file, int block) {

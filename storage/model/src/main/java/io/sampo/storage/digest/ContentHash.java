@@ -1,5 +1,6 @@
 package io.sampo.storage.digest;
 
+import io.sampo.storage.hash.SplitMix64;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.CborReader;
@@ -12,10 +13,8 @@ import java.util.Map;
  * protocol. Not cryptographic.
  */
 public final class ContentHash {
-  // Odd constants of splitmix64 (Steele, Lea and Flood 2014) and MurmurHash3.
+  /** The increment of SplitMix64 (Steele, Lea and Flood 2014). */
   private static final long STEP = 0x9E3779B97F4A7C15L;
-  private static final long MIX_1 = 0xBF58476D1CE4E5B9L;
-  private static final long MIX_2 = 0x94D049BB133111EBL;
 
   /** Type tags, so that values of different types with equal bits hash differently. */
   private static final long NULL = 1;
@@ -37,10 +36,7 @@ public final class ContentHash {
    * Mixes a 64-bit value into a hash. The result depends on the order in which values are mixed in.
    */
   static long with(long hash, long word) {
-    var mixed = (Long.rotateLeft(hash, 25) ^ word) + STEP;
-    mixed = (mixed ^ mixed >>> 30) * MIX_1;
-    mixed = (mixed ^ mixed >>> 27) * MIX_2;
-    return mixed ^ mixed >>> 31;
+    return SplitMix64.mix((Long.rotateLeft(hash, 25) ^ word) + STEP);
   }
 
   static long text(String text) {

@@ -23,10 +23,6 @@ public final class DigestBuilder {
         ContentHash.with(hash(id), ContentHash.payload(payload)), ContentHash.vectors(vectors));
   }
 
-  private static int bucket(long hash) {
-    return (int) (hash >>> (Long.SIZE - Byte.SIZE));
-  }
-
   private static long hash(PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> SipHash.of(value);
@@ -36,7 +32,7 @@ public final class DigestBuilder {
 
   /** Returns the digest bucket of a point id. */
   public static int bucketOf(PointId id) {
-    return bucket(hash(id));
+    return (int) (hash(id) >>> (Long.SIZE - Byte.SIZE));
   }
 
   public Digest digest() {

@@ -25,23 +25,17 @@ public record CollectionInfo(
     IndexCheck indexCheck) {
 
   public CollectionInfo withPoints(long counted) {
-    return new CollectionInfo(
-        status,
-        optimizerError,
-        indexedVectorsCount,
-        counted,
-        segmentsCount,
-        config,
-        payloadSchema,
-        updateQueueLength,
-        deferredPoints,
-        indexCheck);
+    return copy(status, counted);
   }
 
   /** Returns the info of a collection with a replica that still lacks a change. */
   public CollectionInfo outdated() {
+    return copy(status.outdated(), pointsCount);
+  }
+
+  private CollectionInfo copy(Status status, long pointsCount) {
     return new CollectionInfo(
-        status.outdated(),
+        status,
         optimizerError,
         indexedVectorsCount,
         pointsCount,

@@ -1,5 +1,6 @@
 package io.sampo.storage.model;
 
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -51,23 +52,14 @@ public sealed interface PointId extends Comparable<PointId> {
           return Optional.empty();
         }
       }
-      digits =
-          digits.substring(0, 8)
-              + digits.substring(9, 13)
-              + digits.substring(14, 18)
-              + digits.substring(19, 23)
-              + digits.substring(24);
+      digits = digits.replace("-", "");
     }
-    if (digits.length() != 32 || !digits.chars().allMatch(PointId::isHex)) {
+    if (digits.length() != 32 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
       return Optional.empty();
     }
     return Optional.of(
         new Uuid(
             Long.parseUnsignedLong(digits, 0, 16, 16), Long.parseUnsignedLong(digits, 16, 32, 16)));
-  }
-
-  private static boolean isHex(int c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
   }
 
   @Override

@@ -13,7 +13,6 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
-import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.CharBuffer;
@@ -156,15 +155,9 @@ final class OperationWriter {
 
   private void id(PointId id) {
     switch (id) {
-      case PointId.Num(var value) -> {
-        out.put((byte) OperationWireCodes.ID_NUMBER);
-        out.putLong(value);
-      }
-      case PointId.Uuid(var high, var low) -> {
-        out.put((byte) OperationWireCodes.ID_UUID);
-        out.putLong(high);
-        out.putLong(low);
-      }
+      case PointId.Num(var value) -> out.put((byte) OperationWireCodes.ID_NUMBER).putLong(value);
+      case PointId.Uuid(var high, var low) ->
+          out.put((byte) OperationWireCodes.ID_UUID).putLong(high).putLong(low);
     }
   }
 
@@ -194,38 +187,28 @@ final class OperationWriter {
     switch (vector) {
       case VectorValue.Dense(var values) -> {
         out.put((byte) OperationWireCodes.VECTOR_DENSE);
-        count(values.length);
         floats(values);
       }
       case VectorValue.Sparse(var indices, var values) -> {
         out.put((byte) OperationWireCodes.VECTOR_SPARSE);
         count(indices.length);
-        room(indices.length);
         out.asIntBuffer().put(indices);
         out.position(out.position() + indices.length * Integer.BYTES);
-        count(values.length);
         floats(values);
       }
       case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) -> {
         out.put((byte) OperationWireCodes.VECTOR_MULTI);
         count(dimension);
-        count(flat.length);
         floats(flat);
       }
     }
   }
 
   private void floats(float[] values) {
-    room(values.length);
+    count(values.length);
     out.asFloatBuffer().put(values);
     out.position(out.position() + values.length * Float.BYTES);
-  }
-
-  private void room(int words) {
-    if (out.remaining() / Float.BYTES < words) {
-      throw new BufferOverflowException();
-    }
   }
 
   private void payload(Payload payload) {
@@ -248,10 +231,8 @@ final class OperationWriter {
         out.put((byte) OperationWireCodes.STEP_KEY);
         text(name);
       }
-      case JsonPath.Step.Index(var index) -> {
-        out.put((byte) OperationWireCodes.STEP_INDEX);
-        out.putInt(index);
-      }
+      case JsonPath.Step.Index(var index) ->
+          out.put((byte) OperationWireCodes.STEP_INDEX).putInt(index);
       case JsonPath.Step.Each() -> out.put((byte) OperationWireCodes.STEP_EACH);
     }
   }

@@ -5,6 +5,8 @@ import static io.sampo.storage.payload.CborWriter.LONG_AT;
 import static io.sampo.storage.payload.CborWriter.MAX_INLINE;
 import static io.sampo.storage.payload.CborWriter.SHORT_AT;
 
+import java.util.Arrays;
+
 /**
  * Zero-copy accessors for CBOR values, each given as a byte array and an offset. Filters and
  * indexes use them because a cursor or a tree would cost more than the test itself.
@@ -118,6 +120,29 @@ public final class Cbor {
       }
     }
     return at;
+  }
+
+  /**
+   * Tests the value at offset {@code at}, or each direct element if it is an array, until one
+   * passes.
+   */
+  public static boolean isOrHas(byte[] bytes, int at, CborPredicate test) {
+    if (!isArray(bytes, at)) {
+      return test.test(bytes, at);
+    }
+    int element = content(bytes, at);
+    for (int i = count(bytes, at); i > 0; i--) {
+      if (test.test(bytes, element)) {
+        return true;
+      }
+      element = skip(bytes, element);
+    }
+    return false;
+  }
+
+  /** Returns true if two values have the same encoding. */
+  static boolean isSame(byte[] one, int at, byte[] other, int otherAt) {
+    return Arrays.equals(one, at, skip(one, at), other, otherAt, skip(other, otherAt));
   }
 
   static long argument(byte[] bytes, int at) {

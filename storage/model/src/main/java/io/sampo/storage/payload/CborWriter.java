@@ -68,6 +68,11 @@ public final class CborWriter {
     begin(ARRAY);
   }
 
+  /** Opens an object or array, whichever is at offset {@code at}. */
+  void beginLike(byte[] from, int at) {
+    begin(from[at] & 0xE0);
+  }
+
   /** Closes the innermost object or array. */
   public void end() {
     if (depth == 0) {
@@ -154,10 +159,12 @@ public final class CborWriter {
     }
   }
 
-  /** Writes an already encoded value. */
-  void raw(byte[] from, int start, int length) {
+  /** Writes the encoded value at offset {@code at}, and returns the offset after it. */
+  int copy(byte[] from, int at) {
+    int end = Cbor.skip(from, at);
     count();
-    rawKey(from, start, length);
+    rawKey(from, at, end - at);
+    return end;
   }
 
   /** Writes an already encoded member name. */

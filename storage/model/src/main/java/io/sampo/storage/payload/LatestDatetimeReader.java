@@ -9,6 +9,7 @@ public final class LatestDatetimeReader {
   public static final long NONE = Long.MAX_VALUE;
 
   private final PayloadPathEvaluator path;
+  private final CborPredicate offer = this::offer;
   private long latestMicros;
 
   public LatestDatetimeReader(JsonPath path) {
@@ -18,28 +19,16 @@ public final class LatestDatetimeReader {
   /** Returns epoch microseconds, or {@link #NONE}. */
   public long read(Payload payload) {
     latestMicros = NONE;
-    path.visit(payload.cbor(), 0, this::visit);
+    path.visit(payload.cbor(), 0, (bytes, at) -> Cbor.isOrHas(bytes, at, offer));
     return latestMicros;
   }
 
-  private boolean visit(byte[] bytes, int at) {
-    if (!Cbor.isArray(bytes, at)) {
-      offer(bytes, at);
-      return false;
-    }
-    int element = Cbor.content(bytes, at);
-    for (int i = Cbor.count(bytes, at); i > 0; i--) {
-      offer(bytes, element);
-      element = Cbor.skip(bytes, element);
-    }
-    return false;
-  }
-
-  private void offer(byte[] bytes, int at) {
+  private boolean offer(byte[] bytes, int at) {
     if (Cbor.isString(bytes, at)) {
       Datetimes.parseMicros(Cbor.string(bytes, at))
           .ifPresent(micros ->
               latestMicros = latestMicros == NONE ? micros : Math.max(latestMicros, micros));
     }
+    return false;
   }
 }

@@ -76,7 +76,7 @@ public final class PayloadEditor {
     var member = new CborWriter();
     member.beginMap();
     member.key(name);
-    copy(inner.cbor(), 0, member);
+    member.copy(inner.cbor(), 0);
     member.end();
     return join(edited, member.toPayload(), name::equals);
   }
@@ -104,21 +104,22 @@ public final class PayloadEditor {
     int at = Cbor.content(bytes, 0);
     for (int i = 0; i < count; i++) {
       int value = Cbor.skip(bytes, at);
-      int end = Cbor.skip(bytes, value);
       var name = Cbor.string(bytes, at);
       var replacement = values.remove(name);
       if (replacement != null) {
         writer.rawKey(bytes, at, value - at);
-        copy(otherBytes, replacement, writer);
-      } else if (!taken.test(name)) {
+        writer.copy(otherBytes, replacement);
+        at = Cbor.skip(bytes, value);
+      } else if (taken.test(name)) {
+        at = Cbor.skip(bytes, value);
+      } else {
         writer.rawKey(bytes, at, value - at);
-        writer.raw(bytes, value, end - value);
+        at = writer.copy(bytes, value);
       }
-      at = end;
     }
     values.forEach((name, value) -> {
       writer.key(name);
-      copy(otherBytes, value, writer);
+      writer.copy(otherBytes, value);
     });
     writer.end();
     return writer.toPayload();
@@ -143,20 +144,11 @@ public final class PayloadEditor {
 
   /** Returns the top-level keys that only one payload has, or whose encoded values differ. */
   public static Set<String> differingKeys(Payload one, Payload other) {
-    var bytes = one.cbor();
-    var otherBytes = other.cbor();
     var differing = valuesByName(other, _ -> true);
     valuesByName(one, _ -> true)
         .forEach((name, at) -> {
           var otherAt = differing.put(name, at);
-          if (otherAt != null
-              && Arrays.equals(
-                  bytes,
-                  at,
-                  Cbor.skip(bytes, at),
-                  otherBytes,
-                  otherAt,
-                  Cbor.skip(otherBytes, otherAt))) {
+          if (otherAt != null && Cbor.isSame(one.cbor(), at, other.cbor(), otherAt)) {
             differing.remove(name);
           }
         });
@@ -166,9 +158,5 @@ public final class PayloadEditor {
   /** Returns the names of the top-level members. */
   public static Set<String> names(Payload payload) {
     return valuesByName(payload, _ -> true).keySet();
-  }
-
-  static void copy(byte[] bytes, int at, CborWriter writer) {
-    writer.raw(bytes, at, Cbor.skip(bytes, at) - at);
   }
 }

@@ -39,14 +39,10 @@ final class PayloadKeyRemover {
       byte[] bytes, int at, List<PayloadKeyRemover> nodes, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if (nodes.isEmpty() || !(isArray || Cbor.isMap(bytes, at))) {
-      PayloadEditor.copy(bytes, at, writer);
+      writer.copy(bytes, at);
       return;
     }
-    if (isArray) {
-      writer.beginArray();
-    } else {
-      writer.beginMap();
-    }
+    writer.beginLike(bytes, at);
     int count = Cbor.count(bytes, at);
     int next = Cbor.content(bytes, at);
     for (int i = 0; i < count; i++) {

@@ -74,15 +74,14 @@ final class PayloadMerger {
       int key = Cbor.content(bytes, at);
       for (int left = Cbor.count(bytes, at); left > 0; left--) {
         int value = Cbor.skip(bytes, key);
-        int end = Cbor.skip(bytes, value);
         writer.rawKey(bytes, key, value - key);
         if (Cbor.string(bytes, key).equals(name)) {
           found = true;
           write(value, nextStep);
+          key = Cbor.skip(bytes, value);
         } else {
-          writer.raw(bytes, value, end - value);
+          key = writer.copy(bytes, value);
         }
-        key = end;
       }
     }
     if (!found) {
@@ -98,13 +97,12 @@ final class PayloadMerger {
       int count = Cbor.count(bytes, at);
       int element = Cbor.content(bytes, at);
       for (int i = 0; i < count; i++) {
-        int end = Cbor.skip(bytes, element);
         if (i >= first && i <= last) {
           write(element, nextStep);
+          element = Cbor.skip(bytes, element);
         } else {
-          writer.raw(bytes, element, end - element);
+          element = writer.copy(bytes, element);
         }
-        element = end;
       }
     }
     writer.end();
@@ -117,17 +115,16 @@ final class PayloadMerger {
       int key = Cbor.content(bytes, at);
       for (int left = Cbor.count(bytes, at); left > 0; left--) {
         int value = Cbor.skip(bytes, key);
-        int end = Cbor.skip(bytes, value);
         var name = Cbor.string(bytes, key);
         var replacement = changed.get(name);
         if (replacement == null) {
           writer.rawKey(bytes, key, value - key);
-          writer.raw(bytes, value, end - value);
+          key = writer.copy(bytes, value);
         } else {
           replaced.add(name);
           put(name, replacement);
+          key = Cbor.skip(bytes, value);
         }
-        key = end;
       }
     }
     changed.forEach((name, value) -> {
@@ -141,7 +138,7 @@ final class PayloadMerger {
   private void put(String name, int value) {
     if (!Cbor.isNull(changes, value)) {
       writer.key(name);
-      PayloadEditor.copy(changes, value, writer);
+      writer.copy(changes, value);
     }
   }
 }

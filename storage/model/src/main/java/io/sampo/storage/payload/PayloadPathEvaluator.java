@@ -11,12 +11,6 @@ import org.jspecify.annotations.Nullable;
  * {@code []} only into arrays. Immutable.
  */
 public final class PayloadPathEvaluator {
-  /** Receives each value at the path. */
-  @FunctionalInterface
-  public interface Visitor {
-    /** Receives the CBOR value at offset {@code at}. Returns true to stop the traversal. */
-    boolean visit(byte[] bytes, int at);
-  }
 
   public enum Outcome {
     /** There is no value at the path. */
@@ -46,8 +40,11 @@ public final class PayloadPathEvaluator {
     }
   }
 
-  /** Visits, in order, all values at the path within the value at offset {@code at}. */
-  public Outcome visit(byte[] bytes, int at, Visitor visitor) {
+  /**
+   * Visits, in order, the values at the path within the value at offset {@code at}, until the
+   * visitor returns true.
+   */
+  public Outcome visit(byte[] bytes, int at, CborPredicate visitor) {
     return visit(bytes, at, 0, visitor);
   }
 
@@ -62,7 +59,7 @@ public final class PayloadPathEvaluator {
     return at;
   }
 
-  private Outcome visit(byte[] bytes, int at, int step, Visitor visitor) {
+  private Outcome visit(byte[] bytes, int at, int step, CborPredicate visitor) {
     while (step < keys.length) {
       if (keys[step] == null && indexes[step] < 0) {
         return Cbor.isArray(bytes, at) ? each(bytes, at, step + 1, visitor) : Outcome.NOTHING;
@@ -72,7 +69,7 @@ public final class PayloadPathEvaluator {
         return Outcome.NOTHING;
       }
     }
-    return visitor.visit(bytes, at) ? Outcome.STOPPED : Outcome.SEEN;
+    return visitor.test(bytes, at) ? Outcome.STOPPED : Outcome.SEEN;
   }
 
   /**
@@ -87,7 +84,7 @@ public final class PayloadPathEvaluator {
     return Cbor.isArray(bytes, at) ? element(bytes, at, indexes[step]) : -1;
   }
 
-  private Outcome each(byte[] bytes, int array, int step, Visitor visitor) {
+  private Outcome each(byte[] bytes, int array, int step, CborPredicate visitor) {
     var outcome = Outcome.NOTHING;
     int count = Cbor.count(bytes, array);
     int at = Cbor.content(bytes, array);

@@ -94,9 +94,10 @@ public final class PayloadProjection {
       byte[] bytes, int at, @Nullable Node paths, boolean include, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if ((!isArray && !Cbor.isMap(bytes, at)) || paths == null || paths == Node.END) {
-      return copy(bytes, at, writer);
+      return writer.copy(bytes, at);
     }
-    int count = begin(bytes, at, isArray, writer);
+    writer.beginLike(bytes, at);
+    int count = Cbor.count(bytes, at);
     int next = Cbor.content(bytes, at);
     for (int i = 0; i < count; i++) {
       int value = isArray ? next : Cbor.skip(bytes, next);
@@ -111,20 +112,5 @@ public final class PayloadProjection {
     }
     writer.end();
     return next;
-  }
-
-  private static int begin(byte[] bytes, int at, boolean isArray, CborWriter writer) {
-    if (isArray) {
-      writer.beginArray();
-    } else {
-      writer.beginMap();
-    }
-    return Cbor.count(bytes, at);
-  }
-
-  private static int copy(byte[] bytes, int at, CborWriter writer) {
-    int end = Cbor.skip(bytes, at);
-    writer.raw(bytes, at, end - at);
-    return end;
   }
 }

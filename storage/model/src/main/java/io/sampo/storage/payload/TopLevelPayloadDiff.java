@@ -3,7 +3,6 @@ package io.sampo.storage.payload;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,17 +50,13 @@ public record TopLevelPayloadDiff(Payload set, List<String> removed) {
     PayloadEditor.valuesByName(after, edited::contains)
         .forEach((name, value) -> {
           var oldValue = old.get(name);
-          if (oldValue == null || !isSame(before.cbor(), oldValue, after.cbor(), value)) {
+          if (oldValue == null || !Cbor.isSame(before.cbor(), oldValue, after.cbor(), value)) {
             set.key(name);
-            PayloadEditor.copy(after.cbor(), value, set);
+            set.copy(after.cbor(), value);
           }
         });
     set.end();
     return new TopLevelPayloadDiff(set.toPayload(), new ArrayList<>(removed));
-  }
-
-  private static boolean isSame(byte[] one, int at, byte[] other, int otherAt) {
-    return Arrays.equals(one, at, Cbor.skip(one, at), other, otherAt, Cbor.skip(other, otherAt));
   }
 
   /** Returns all keys that are set or removed. */

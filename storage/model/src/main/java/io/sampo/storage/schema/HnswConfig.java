@@ -1,6 +1,6 @@
 package io.sampo.storage.schema;
 
-import static io.sampo.storage.schema.OptionalSettingMerger.later;
+import static io.sampo.storage.schema.RecordFields.later;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

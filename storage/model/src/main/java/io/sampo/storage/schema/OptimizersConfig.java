@@ -1,7 +1,5 @@
 package io.sampo.storage.schema;
 
-import static io.sampo.storage.schema.OptionalSettingMerger.later;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,16 +46,7 @@ public record OptimizersConfig(
 
   /** Returns this configuration with unset fields taken from {@code base}. */
   public OptimizersConfig over(OptimizersConfig base) {
-    return new OptimizersConfig(
-        later(deletedThreshold, base.deletedThreshold),
-        later(vacuumMinVectorNumber, base.vacuumMinVectorNumber),
-        later(defaultSegmentNumber, base.defaultSegmentNumber),
-        later(maxSegmentSize, base.maxSegmentSize),
-        later(memmapThreshold, base.memmapThreshold),
-        later(indexingThreshold, base.indexingThreshold),
-        later(flushIntervalSec, base.flushIntervalSec),
-        later(maxOptimizationThreads, base.maxOptimizationThreads),
-        later(preventUnoptimized, base.preventUnoptimized));
+    return RecordFields.over(OptimizersConfig.class, this, base);
   }
 
   /** Returns true if {@code prevent_unoptimized} is on. */

@@ -48,6 +48,18 @@ public final class RecordFields {
     }
   }
 
+  /**
+   * Returns the record whose fields that {@code changes} leaves unset are those of {@code base}.
+   */
+  static <R extends Record> R over(Class<R> record, R changes, R base) {
+    return create(record, field -> later(field.valueIn(changes), field.valueIn(base)));
+  }
+
+  /** Merges one optional setting: a change overrides the base value. */
+  static <T> @Nullable T later(@Nullable T change, @Nullable T base) {
+    return change != null ? change : base;
+  }
+
   private static Shape shape(Class<?> record) {
     var fields = Stream.of(record.getRecordComponents()).map(RecordFields::field).toList();
     try {

@@ -1,7 +1,5 @@
 package io.sampo.storage.schema;
 
-import static io.sampo.storage.schema.OptionalSettingMerger.later;
-
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +34,6 @@ public record StrictModeConfig(
 
   /** Returns this configuration with unset fields taken from {@code base}. */
   public StrictModeConfig over(StrictModeConfig base) {
-    return RecordFields.create(
-        StrictModeConfig.class, field -> later(field.valueIn(this), field.valueIn(base)));
+    return RecordFields.over(StrictModeConfig.class, this, base);
   }
 }

@@ -1,7 +1,5 @@
 package io.sampo.storage.schema;
 
-import static io.sampo.storage.schema.OptionalSettingMerger.later;
-
 import org.jspecify.annotations.Nullable;
 
 /** WAL size settings. A {@code null} field is unset. */
@@ -15,9 +13,6 @@ public record WalConfig(
 
   /** Returns this configuration with unset fields taken from {@code base}. */
   public WalConfig over(WalConfig base) {
-    return new WalConfig(
-        later(walCapacityMb, base.walCapacityMb),
-        later(walSegmentsAhead, base.walSegmentsAhead),
-        later(walRetainClosed, base.walRetainClosed));
+    return RecordFields.over(WalConfig.class, this, base);
   }
 }

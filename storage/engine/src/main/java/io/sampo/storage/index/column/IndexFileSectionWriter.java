@@ -58,6 +58,13 @@ public final class IndexFileSectionWriter {
     buffer.putInt(value);
   }
 
+  /** Writes each of the values plus {@code offset}. */
+  public void putInts(Ints values, int offset) {
+    for (int at = 0; at < values.size(); at++) {
+      putInt(offset + values.get(at));
+    }
+  }
+
   public void putLong(long value) {
     ensureRoom(Long.BYTES);
     buffer.putLong(value);

@@ -48,12 +48,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
   }
 
   static void write(List<Part<GeoIndex>> parts, IndexFileSectionWriter out) {
-    for (var part : parts) {
-      var rows = part.data().rows;
-      for (int at = 0; at < rows.size(); at++) {
-        out.putInt(part.base() + rows.get(at));
-      }
-    }
+    parts.forEach(part -> out.putInts(part.data().rows, part.base()));
     out.endSection();
     for (var part : parts) {
       var coordinates = part.data().coordinates;

@@ -39,12 +39,7 @@ record NestedElementRowMap(Ints rows) {
 
   /** Concatenates the element-to-row maps of partial indexes into one file section. */
   static void write(List<Part<NestedElementRowMap>> parts, IndexFileSectionWriter out) {
-    for (var part : parts) {
-      var rows = part.data().rows;
-      for (int element = 0; element < rows.size(); element++) {
-        out.putInt(part.base() + rows.get(element));
-      }
-    }
+    parts.forEach(part -> out.putInts(part.data().rows, part.base()));
     out.endSection();
   }
 

@@ -6,19 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Queries the payload indexes on one array's elements, as of a point in time. Thread-safe. */
-public final class NestedFieldIndexSearcher {
-  private final SegmentPayloadIndexes indexes;
-  private final JsonPath array;
-  private final NestedElementRowMap numbering;
-  private final int bound;
-
-  NestedFieldIndexSearcher(
-      SegmentPayloadIndexes indexes, JsonPath array, NestedElementRowMap numbering, int bound) {
-    this.indexes = indexes;
-    this.array = array;
-    this.numbering = numbering;
-    this.bound = bound;
-  }
+public record NestedFieldIndexSearcher(
+    SegmentPayloadIndexes indexes, JsonPath array, NestedElementRowMap numbering, int bound) {
 
   /** Returns the number of array elements across all rows in this view. */
   public int count() {

@@ -11,9 +11,9 @@ import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.NumberRange;
-import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.List;
 import java.util.Objects;
@@ -130,7 +130,7 @@ record NumberIndex(
   }
 
   @Override
-  public PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+  public @Nullable CborPredicate matcher(Condition.Field condition) {
     var ranges = keyRanges(condition);
     if (ranges == null) {
       return null;

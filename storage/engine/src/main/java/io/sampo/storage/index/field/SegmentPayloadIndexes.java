@@ -9,7 +9,7 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.schema.FieldSchema;
 import java.lang.foreign.MemorySegment;
@@ -405,7 +405,7 @@ public final class SegmentPayloadIndexes {
    * Returns a test of single payload values that agrees with the field's index, or {@code null} if
    * the condition must be looked up.
    */
-  public PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+  public @Nullable CborPredicate matcher(Condition.Field condition) {
     return query(condition.key(), index -> index.values().matcher(condition));
   }
 

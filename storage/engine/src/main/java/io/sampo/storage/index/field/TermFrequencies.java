@@ -41,10 +41,7 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
       while (out.position() / Integer.BYTES < part.base()) {
         out.putInt(0);
       }
-      var lengths = part.data().lengths;
-      for (int row = 0; row < lengths.size(); row++) {
-        out.putInt(lengths.get(row));
-      }
+      out.putInts(part.data().lengths, 0);
     }
     out.endSection();
   }

@@ -10,7 +10,7 @@ import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.payload.CborPredicate;
 import io.sampo.storage.payload.SequenceSearch;
 import io.sampo.storage.schema.FieldSchema;
 import java.nio.ByteBuffer;
@@ -129,7 +129,7 @@ record TermIndex(
   }
 
   @Override
-  public PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+  public @Nullable CborPredicate matcher(Condition.Field condition) {
     return switch (condition.match()) {
       case Match.AnyKeyword(var values) -> listMatcher(values, true);
       case Match.ExceptKeyword(var values) -> listMatcher(values, false);
@@ -149,13 +149,13 @@ record TermIndex(
     };
   }
 
-  private PayloadPathEvaluator.@Nullable Visitor keywordMatcher(Predicate<String> test) {
+  private @Nullable CborPredicate keywordMatcher(Predicate<String> test) {
     return kind == Kind.KEYWORD
         ? (bytes, at) -> Cbor.isString(bytes, at) && test.test(Cbor.string(bytes, at))
         : null;
   }
 
-  private PayloadPathEvaluator.@Nullable Visitor listMatcher(Set<String> values, boolean isListed) {
+  private @Nullable CborPredicate listMatcher(Set<String> values, boolean isListed) {
     var uuids = kind == Kind.UUID ? encode(values) : null;
     if (uuids == null) {
       return keywordMatcher(value -> values.contains(value) == isListed);

@@ -2,7 +2,7 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetValue;
-import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.payload.CborPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -55,7 +55,7 @@ sealed interface ValueToRowsIndex permits TermIndex, NumberIndex, GeoIndex, Text
    * It does not read the index. Returns {@code null} if the clause is unsupported, or if a scope
    * already makes its lookup cheap.
    */
-  default PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+  default @Nullable CborPredicate matcher(Condition.Field condition) {
     return null;
   }
 
