@@ -156,7 +156,8 @@ final class FlushScheduler {
         flushed = newest(state);
         settings.truncation().truncate(replica.id().persistenceId(), operation);
       }
-      case Outcome.Failed _ -> {}
+      case Outcome.Failed(var cause) ->
+          LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), cause.getMessage());
     }
     waiting.forEach(done -> done.complete(flushed));
     waiting.clear();

@@ -1,6 +1,7 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.handle.ReplicaLog;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
@@ -66,7 +67,8 @@ final class LocalReplicaLog implements ReplicaLog {
             position.versionVector(),
             position.latestHlt(),
             summary.lastOperation(),
-            VersionToWalOffsetIndex.NONE);
+            VersionToWalOffsetIndex.NONE,
+            Receipts.NONE);
   }
 
   @Override

@@ -216,7 +216,7 @@ public final class ReplicaCommandHandler {
         LOG.info("{}: starting empty at operation {}", worker.folder(), operation);
         yield new Step.Persist(List.of(new RestartedEmpty(operation)), this::begin);
       }
-      case Command.FlushEnded(var outcome) -> run(() -> flushEnded(outcome));
+      case Command.FlushEnded(var outcome) -> run(() -> flushes.ended(outcome));
       case Command.GetState(var response) -> reconcile(state, response::complete);
       case Command.Freeze(var folder, var frozen) ->
           reconcile(state, now -> frozen.complete(flushes.freeze(now, folder)));
@@ -351,13 +351,6 @@ public final class ReplicaCommandHandler {
       flushed.complete(state); // the flush after that operation purges
     } else {
       flushes.purge(state, flushed);
-    }
-  }
-
-  private void flushEnded(FlushScheduler.Outcome outcome) {
-    flushes.ended(outcome);
-    if (outcome instanceof FlushScheduler.Outcome.Failed(var cause)) {
-      LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), cause.getMessage());
     }
   }
 

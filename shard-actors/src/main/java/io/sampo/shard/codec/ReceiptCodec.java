@@ -43,7 +43,7 @@ public final class ReceiptCodec {
   public static byte[] write(List<Receipt> receipts) {
     return OperationCodec.bytes(
         (long) RECEIPT_BYTES * receipts.size(),
-        out -> putAll(out.order(ByteOrder.LITTLE_ENDIAN), receipts));
+        out -> putEach(out.order(ByteOrder.LITTLE_ENDIAN).putInt(receipts.size()), receipts));
   }
 
   public static List<Receipt> read(byte[] bytes) {
@@ -98,10 +98,6 @@ public final class ReceiptCodec {
         origin == 0 ? null : Origin.ofCode(origin),
         millis,
         vectorVersion);
-  }
-
-  private static void putAll(ByteBuffer out, List<Receipt> receipts) {
-    putEach(out.putInt(receipts.size()), receipts);
   }
 
   private static void putEach(ByteBuffer out, List<Receipt> receipts) {

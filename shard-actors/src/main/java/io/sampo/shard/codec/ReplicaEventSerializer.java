@@ -54,19 +54,19 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
 
   @Override
   public void toBinary(Object event, ByteBuffer buffer) {
+    buffer.order(ByteOrder.LITTLE_ENDIAN);
     switch ((ReplicaEvent) event) {
       case OperationLogged(var operation, var stamp, var update, var tag) -> {
         if (!tag.equals(WriteTag.NONE)) {
-          ReceiptCodec.putTag(buffer.order(ByteOrder.LITTLE_ENDIAN), tag);
+          ReceiptCodec.putTag(buffer, tag);
         }
         OperationCodec.write(update, stamp, operation, buffer);
       }
       case StateChanged(var operation, var from, var to) ->
-          buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).put(from.code()).put(to.code());
-      case RestartedEmpty(var operation) ->
-          buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation);
+          buffer.putLong(operation).put(from.code()).put(to.code());
+      case RestartedEmpty(var operation) -> buffer.putLong(operation);
       case Adopted(var operation, var versionVector, var latestHlt) -> {
-        buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).putLong(latestHlt);
+        buffer.putLong(operation).putLong(latestHlt);
         buffer.put(VersionVectorCodec.write(versionVector));
       }
     }
@@ -79,27 +79,24 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
 
   @Override
   public Object fromBinary(ByteBuffer buffer, String manifest) {
+    buffer.order(ByteOrder.LITTLE_ENDIAN);
     return switch (manifest) {
       case OPERATION, TAGGED_OPERATION -> {
-        var tag =
-            manifest.equals(OPERATION)
-                ? WriteTag.NONE
-                : ReceiptCodec.readTag(buffer.order(ByteOrder.LITTLE_ENDIAN));
+        var tag = manifest.equals(OPERATION) ? WriteTag.NONE : ReceiptCodec.readTag(buffer);
         var logged = OperationCodec.read(buffer);
         yield new OperationLogged(logged.number(), logged.stamp(), logged.operation(), tag);
       }
-      case STATE -> {
-        buffer.order(ByteOrder.LITTLE_ENDIAN);
-        yield new StateChanged(
-            buffer.getLong(), ReplicaState.ofCode(buffer.get()), ReplicaState.ofCode(buffer.get()));
-      }
+      case STATE ->
+          new StateChanged(
+              buffer.getLong(),
+              ReplicaState.ofCode(buffer.get()),
+              ReplicaState.ofCode(buffer.get()));
       case ADOPTED -> {
-        buffer.order(ByteOrder.LITTLE_ENDIAN);
         long operation = buffer.getLong();
         long latestHlt = buffer.getLong();
         yield new Adopted(operation, VersionVectorCodec.read(new ByteReader(buffer)), latestHlt);
       }
-      case RESTARTED_EMPTY -> new RestartedEmpty(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
+      case RESTARTED_EMPTY -> new RestartedEmpty(buffer.getLong());
       default -> throw new IllegalArgumentException("unknown kind of replica event: " + manifest);
     };
   }

@@ -8,10 +8,10 @@ import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
+import io.sampo.shard.model.VersionToWalOffsetIndex.Checkpoint;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 
@@ -90,16 +90,13 @@ public final class ReplicaStateCodec {
       var versionVector = withoutGaps(in);
       var coverage =
           new VersionToWalOffsetIndex(
-              List.of(new VersionToWalOffsetIndex.Checkpoint(lastOperation, versionVector)),
-              VersionVector.NONE);
-      return new ReplicaFsmState(state, versionVector, latestHlt, lastOperation, coverage);
+              List.of(new Checkpoint(lastOperation, versionVector)), VersionVector.NONE);
+      return new ReplicaFsmState(
+          state, versionVector, latestHlt, lastOperation, coverage, Receipts.NONE);
     }
     var versionVector = VersionVectorCodec.read(in);
     var merged = VersionVectorCodec.read(in);
-    var marks = new ArrayList<VersionToWalOffsetIndex.Checkpoint>();
-    for (int left = in.int32(); left > 0; left--) {
-      marks.add(new VersionToWalOffsetIndex.Checkpoint(in.int64(), VersionVectorCodec.read(in)));
-    }
+    var marks = in.list(Long.BYTES, () -> new Checkpoint(in.int64(), VersionVectorCodec.read(in)));
     return new ReplicaFsmState(
         state,
         versionVector,

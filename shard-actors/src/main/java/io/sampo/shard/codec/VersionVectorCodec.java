@@ -6,9 +6,7 @@ import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 
 /** Binary codec for a {@link VersionVector}, used on disk and between peers. */
 public final class VersionVectorCodec {
@@ -39,10 +37,7 @@ public final class VersionVectorCodec {
     for (int left = in.int32(); left > 0; left--) {
       var clock = new Clock(new PeerId(in.int64()), in.int32());
       long upTo = in.int64();
-      List<SequenceNumberSet.Run> beyond = new ArrayList<>();
-      for (int runs = in.int32(); runs > 0; runs--) {
-        beyond.add(new SequenceNumberSet.Run(in.int64(), in.int64()));
-      }
+      var beyond = in.list(2 * Long.BYTES, () -> new SequenceNumberSet.Run(in.int64(), in.int64()));
       clocks.put(clock, new SequenceNumberSet(upTo, beyond));
     }
     return new VersionVector(clocks);

@@ -173,10 +173,7 @@ public final class ReplicaRoutingAndConsistencyRules {
   }
 
   private static List<PeerId> eligibleLeaders(ReplicaSet set) {
-    return set.states().entrySet().stream()
-        .filter(entry -> entry.getValue().mayLeadWrites() && set.isEnabled(entry.getKey()))
-        .map(entry -> entry.getKey())
-        .toList();
+    return set.enabled(ReplicaState::mayLeadWrites);
   }
 
   /**
@@ -207,11 +204,7 @@ public final class ReplicaRoutingAndConsistencyRules {
    * replica may never be disabled.
    */
   public static boolean mayDisable(ReplicaSet set, PeerId peer) {
-    return set.states().entrySet().stream()
-        .anyMatch(entry ->
-            !entry.getKey().equals(peer)
-                && entry.getValue().isActive()
-                && set.isEnabled(entry.getKey()));
+    return set.enabled(ReplicaState::isActive).stream().anyMatch(other -> !other.equals(peer));
   }
 
   /**
@@ -220,11 +213,7 @@ public final class ReplicaRoutingAndConsistencyRules {
    * or Listener replica.
    */
   public static boolean isLastSource(ReplicaSet set, PeerId peer) {
-    var active =
-        set.states().entrySet().stream()
-            .filter(entry -> entry.getValue().isActive())
-            .map(entry -> entry.getKey())
-            .toList();
+    var active = set.peers(ReplicaState::isActive);
     var state = set.states().get(peer);
     return active.isEmpty()
         ? state == ReplicaState.INITIALIZING || state == ReplicaState.LISTENER

@@ -15,7 +15,6 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaFsmState;
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
@@ -54,8 +53,7 @@ public final class ReplicaStateMachine {
   }
 
   private static ReplicaCommandResult take(ReplicaFsmState replica, Append take) {
-    if (take.admission() == ReplicaCommand.Admission.NORMAL
-        && replica.state().accepts() != ReplicaState.Acceptance.ALWAYS) {
+    if (take.admission() == ReplicaCommand.Admission.NORMAL && !replica.state().getsWrites()) {
       return new Rejected(new Rejection.Precondition("the replica is " + replica.state().label()));
     }
     if (replica.versionVector().has(take.stamp())) {

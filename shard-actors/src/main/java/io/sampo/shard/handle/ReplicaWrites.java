@@ -17,6 +17,16 @@ public interface ReplicaWrites {
    */
   ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms);
 
+  /** Submits an update, and completes when it is in this replica's WAL. */
+  default CompletionStage<Long> log(ReplicaWriteRequest draft, WriteTerms terms) {
+    return submit(draft, false, terms).here().logged();
+  }
+
+  /** Submits an update, and completes when this replica's reads see it. */
+  default CompletionStage<Long> apply(ReplicaWriteRequest draft, WriteTerms terms) {
+    return submit(draft, true, terms).here().applied();
+  }
+
   /** Returns the logged receipts of the request's parts. Call it {@link ReplicaFiles#whileOpen}. */
   default List<Receipt> receipts(RequestId request) {
     return List.of();

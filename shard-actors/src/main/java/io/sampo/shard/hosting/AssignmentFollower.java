@@ -58,7 +58,7 @@ final class AssignmentFollower {
     residency.resume(stored);
     var wanted = want.replicas().stream().map(LocalReplicaAssignment::id).toList();
     want.removed().stream().map(hosted::get).filter(Objects::nonNull).forEach(this::unassign);
-    hosted.whenSettledOrFailed(wanted, want.outcome());
+    hosted.whenSettled(wanted).whenComplete((_, _) -> want.outcome().complete(null));
   }
 
   private void update(ReplicaLifecycleState replica, LocalReplicaAssignment desired) {

@@ -203,7 +203,10 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private Behavior<Command> onMessage(Command command) {
     switch (command) {
       case Command.SetDesired want -> assignments.follow(want);
-      case Command.Await(var replicas, var settled) -> hosted.whenSettled(replicas, settled);
+      case Command.Await(var replicas, var settled) ->
+          hosted
+              .whenSettled(replicas)
+              .whenComplete((_, failure) -> Futures.complete(settled, null, failure));
       case Command.Adopt adopt -> onAdopt(adopt);
       case Command.Hold hold -> onHold(hold);
       case Command.Release(var id) -> onRelease(id);

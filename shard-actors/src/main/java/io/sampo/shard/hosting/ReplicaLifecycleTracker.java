@@ -67,17 +67,11 @@ final class ReplicaLifecycleTracker {
   }
 
   /**
-   * Completes {@code outcome} when all given replicas have reached their desired state. Fails
-   * {@code outcome} if a replica cannot be opened or is not hosted on this peer.
+   * Completes when each of these replicas is in its desired state or has failed to open. It then
+   * fails if one has failed, or is not hosted on this peer.
    */
-  void whenSettled(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
-    Futures.all(ids.stream().map(this::settled))
-        .whenComplete((_, failure) -> Futures.complete(outcome, null, failure));
-  }
-
-  /** Completes {@code outcome} when each replica is in its desired state or failed to open. */
-  void whenSettledOrFailed(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
-    Futures.all(ids.stream().map(this::settled)).whenComplete((_, _) -> outcome.complete(null));
+  CompletableFuture<Void> whenSettled(List<ReplicaId> ids) {
+    return Futures.all(ids.stream().map(this::settled));
   }
 
   private CompletableFuture<Void> settled(ReplicaId id) {

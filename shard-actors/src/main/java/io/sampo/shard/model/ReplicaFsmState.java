@@ -17,19 +17,15 @@ public record ReplicaFsmState(
     VersionToWalOffsetIndex coverage,
     Receipts receipts) {
 
-  public ReplicaFsmState(
-      ReplicaState state,
-      VersionVector versionVector,
-      long latestHlt,
-      long lastOperation,
-      VersionToWalOffsetIndex coverage) {
-    this(state, versionVector, latestHlt, lastOperation, coverage, Receipts.NONE);
-  }
-
   /** The state of a newly created replica. */
   public static final ReplicaFsmState NEW =
       new ReplicaFsmState(
-          ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, VersionToWalOffsetIndex.NONE);
+          ReplicaState.INITIALIZING,
+          VersionVector.NONE,
+          0,
+          0,
+          VersionToWalOffsetIndex.NONE,
+          Receipts.NONE);
 
   /**
    * Returns the state after this replica's data is replaced by a copy of another replica. The

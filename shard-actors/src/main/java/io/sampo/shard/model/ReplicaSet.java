@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The replicas of a shard as one peer sees them.
@@ -60,10 +61,26 @@ public record ReplicaSet(
 
   /** Returns the peers whose replicas are committed to receive new writes. */
   public List<PeerId> receivers() {
+    return peers(ReplicaState::getsWrites);
+  }
+
+  /** Returns the peers whose committed state matches, by ascending id. */
+  public List<PeerId> peers(Predicate<ReplicaState> state) {
     return states.entrySet().stream()
-        .filter(replica -> replica.getValue().getsWrites())
+        .filter(replica -> state.test(replica.getValue()))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Like {@link #peers}, without the disabled ones. */
+  public List<PeerId> enabled(Predicate<ReplicaState> state) {
+    var all = peers(state);
+    return disabled.isEmpty() ? all : all.stream().filter(this::isEnabled).toList();
+  }
+
+  /** Returns the given peers without this one. */
+  public List<PeerId> others(List<PeerId> peers) {
+    return peers.stream().filter(peer -> !peer.equals(self)).toList();
   }
 
   /** Returns true if the peer's replica is committed as a Listener. */
@@ -88,6 +105,6 @@ public record ReplicaSet(
 
   /** Returns the other peers whose replicas are {@linkplain #isInSync in sync}. */
   public List<PeerId> othersInSync() {
-    return states.keySet().stream().filter(peer -> !peer.equals(self) && isInSync(peer)).toList();
+    return others(peers(ReplicaState::mayLeadWrites));
   }
 }

@@ -22,13 +22,6 @@ public enum ReplicaState {
   RESHARDING_SCALE_DOWN("ReshardingScaleDown", 10),
   ACTIVE_READ("ActiveRead", 11);
 
-  /** Whether a replica accepts all writes, or only forced ones (replication and repair). */
-  public enum Acceptance {
-    ALWAYS,
-    FORCED_BY_CALLER,
-    FORCED_BY_CALLER_OR_CLOCK
-  }
-
   private final String label;
   private final byte code;
 
@@ -57,7 +50,7 @@ public enum ReplicaState {
     return label;
   }
 
-  /** Whether new writes are replicated to the replica. */
+  /** Whether new writes are replicated to the replica. Otherwise it takes only forced ones. */
   public boolean getsWrites() {
     return switch (this) {
       case ACTIVE,
@@ -69,24 +62,6 @@ public enum ReplicaState {
           ACTIVE_READ ->
           true;
       case DEAD, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY -> false;
-    };
-  }
-
-  /**
-   * Returns whether this state accepts all writes, or only forced ones (replication and repair).
-   */
-  public Acceptance accepts() {
-    return switch (this) {
-      case ACTIVE,
-          INITIALIZING,
-          PARTIAL,
-          LISTENER,
-          RESHARDING,
-          RESHARDING_SCALE_DOWN,
-          ACTIVE_READ ->
-          Acceptance.ALWAYS;
-      case DEAD, MANUAL_RECOVERY -> Acceptance.FORCED_BY_CALLER;
-      case RECOVERY, PARTIAL_SNAPSHOT -> Acceptance.FORCED_BY_CALLER_OR_CLOCK;
     };
   }
 

@@ -22,17 +22,16 @@ public record WriteTerms(
 
   public static final WriteTerms NONE = when(() -> true);
 
-  public WriteTerms(
-      BooleanSupplier mayBegin, WriteTag tag, @Nullable WriteId id, long notBeforeMillis) {
-    this(mayBegin, tag, id, notBeforeMillis, false);
-  }
-
   public static WriteTerms when(BooleanSupplier mayBegin) {
-    return new WriteTerms(mayBegin, WriteTag.NONE, null, 0);
+    return new WriteTerms(mayBegin, WriteTag.NONE, null, 0, false);
   }
 
   public WriteTerms withTag(WriteTag other) {
     return new WriteTerms(mayBegin, other, id, notBeforeMillis, isTimed);
+  }
+
+  public WriteTerms withId(@Nullable WriteId other) {
+    return new WriteTerms(mayBegin, tag, other, notBeforeMillis, isTimed);
   }
 
   /** Returns terms that also require {@code condition}. */

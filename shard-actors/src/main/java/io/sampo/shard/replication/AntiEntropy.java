@@ -1,6 +1,5 @@
 package io.sampo.shard.replication;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
@@ -8,6 +7,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.replication.ReplicationComponents.Dependencies;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +43,7 @@ public final class AntiEntropy {
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
   private final ReplicaDeactivator deactivation;
-  private final ClusterMembershipView peers;
-  private final Runnable found;
-  private final Scheduler scheduler;
-  private final Executor executor;
+  private final Dependencies dependencies;
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
 
   /** The replicas that have closed and were not checked since. */
@@ -61,24 +57,12 @@ public final class AntiEntropy {
    */
   private record Seen(VersionVector versionVector, boolean settled) {}
 
-  /** Creates the checker, which calls {@code found} for each replica that misses operations. */
-  public AntiEntropy(
-      ReplicaRegistry replicas,
-      ReplicaSetTracker sets,
-      ReplicaClient client,
-      ReplicaDeactivator deactivation,
-      ClusterMembershipView peers,
-      Runnable found,
-      Scheduler scheduler,
-      Executor executor) {
-    this.replicas = replicas;
+  AntiEntropy(ReplicaSetTracker sets, ReplicaDeactivator deactivation, Dependencies dependencies) {
+    this.replicas = dependencies.replicas();
     this.sets = sets;
-    this.client = client;
+    this.client = dependencies.client();
     this.deactivation = deactivation;
-    this.peers = peers;
-    this.found = found;
-    this.scheduler = scheduler;
-    this.executor = executor;
+    this.dependencies = dependencies;
   }
 
   public void start() {
@@ -87,7 +71,7 @@ public final class AntiEntropy {
         closed.add(id);
       }
     });
-    scheduler.repeat(PERIOD, executor, this::check);
+    dependencies.scheduler().repeat(PERIOD, dependencies.executor(), this::check);
   }
 
   /** Checks the open replicas, and each closed one until the others have been compared with it. */
@@ -115,13 +99,7 @@ public final class AntiEntropy {
 
   private List<PeerId> others(ReplicaId id) {
     var set = sets.of(id);
-    return set.states().entrySet().stream()
-        .filter(entry ->
-            (entry.getValue().isActive() || entry.getValue() == ReplicaState.LISTENER)
-                && set.isEnabled(entry.getKey()))
-        .map(Map.Entry::getKey)
-        .filter(peer -> !peer.equals(set.self()))
-        .toList();
+    return set.others(set.enabled(state -> state.isActive() || state == ReplicaState.LISTENER));
   }
 
   private void check(ReplicaId id, ReplicaHandle replica, List<PeerId> others) {
@@ -161,7 +139,7 @@ public final class AntiEntropy {
 
   /** Repeats the check until a Listener passes it. A silent one catches up when it returns. */
   private void recheckListener(ReplicaId id, PeerId peer) {
-    if (sets.of(id).isListening(peer) && peers.allows(PeerUse.CALL, peer)) {
+    if (sets.of(id).isListening(peer) && dependencies.peers().allows(PeerUse.CALL, peer)) {
       seen.merge(
           id,
           new Seen(VersionVector.NONE, false),
@@ -171,7 +149,7 @@ public final class AntiEntropy {
 
   private void repair(ReplicaId id, PeerId peer) {
     LOG.info("replica of {} on peer {} lacks operations that others have", sets.describe(id), peer);
-    found.run();
+    dependencies.foundDifference().run();
     client
         .requestCatchUp(peer, id, REQUEST_TIMEOUT)
         .whenComplete((all, failure) -> {

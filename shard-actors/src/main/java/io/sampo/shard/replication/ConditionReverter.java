@@ -51,33 +51,18 @@ import java.util.stream.Gatherers;
 ///
 /// If the source's WAL no longer has the orphans, {@link ReplicaPointCopier} merges its points
 /// instead, and has steps 2 and 3 run for those that carry an orphan's timestamp.
-public final class ConditionReverter {
+public record ConditionReverter(
+    ReplicaRegistry replicas,
+    ReplicaSetTracker sets,
+    WalCatchUp wal,
+    WriteLeader leader,
+    ClusterMembershipView peers) {
   private static final int PAGE = 500;
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
 
-  private final ReplicaRegistry replicas;
-  private final ReplicaSetTracker sets;
-  private final WalCatchUp catchUp;
-  private final WriteLeader leader;
-  private final ClusterMembershipView peers;
-
-  ConditionReverter(
-      ReplicaRegistry replicas,
-      ReplicaSetTracker sets,
-      WalCatchUp catchUp,
-      WriteLeader leader,
-      ClusterMembershipView peers) {
-    this.replicas = replicas;
-    this.sets = sets;
-    this.catchUp = catchUp;
-    this.leader = leader;
-    this.peers = peers;
-  }
-
   /** Like {@link WalCatchUp#from}, but never ends at an orphan. Fails if it cannot revert one. */
   public CompletionStage<WalCatchUp.Result> catchUp(PeerId source, ReplicaId id) {
-    return catchUp
-        .from(source, id)
+    return wal.from(source, id)
         .thenCompose(result ->
             result instanceof WalCatchUp.Result.Orphans(var orphans, _)
                 ? revert(id, orphans).thenCompose(_ -> catchUp(source, id))
@@ -103,7 +88,7 @@ public final class ConditionReverter {
           points.stream()
               .filter(point -> point.stamps().has(orphan))
               .map(ReplicatedPoint::id)
-              .filter(sets.foreign(id).negate())
+              .filter(sets.committed().foreign(id).negate())
               .toList();
       if (!written.isEmpty()) {
         done = done.thenCompose(_ -> rewrite(id, local, orphan, written));
@@ -122,7 +107,7 @@ public final class ConditionReverter {
     for (var orphan : orphans) {
       var pages =
           UpdatedPointIdExtractor.of(orphan.update()).stream()
-              .filter(sets.foreign(id).negate())
+              .filter(sets.committed().foreign(id).negate())
               .gather(Gatherers.windowFixed(PAGE))
               .toList();
       for (var page : pages) {
@@ -174,10 +159,6 @@ public final class ConditionReverter {
     // The replica logs in the order of submission, so the revocations precede the operation.
     var _ = ReceiptRevoker.revokeUnknown(local.writes(), orphan.tag().receipts());
     var copy = new ReplicaWriteRequest.Copied(orphan.stamp(), orphan.update());
-    return local
-        .writes()
-        .submit(copy, false, WriteTerms.NONE.withTag(orphan.tag()))
-        .here()
-        .logged();
+    return local.writes().log(copy, WriteTerms.NONE.withTag(orphan.tag()));
   }
 }

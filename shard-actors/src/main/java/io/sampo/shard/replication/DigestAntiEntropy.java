@@ -4,6 +4,7 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.digest.Digest;
@@ -152,11 +153,7 @@ public final class DigestAntiEntropy {
    */
   private List<PeerId> others(ReplicaId id) {
     var set = dependencies.sets().of(id);
-    var complete =
-        set.states().entrySet().stream()
-            .filter(entry -> entry.getValue().isActive() && set.isEnabled(entry.getKey()))
-            .map(Map.Entry::getKey)
-            .toList();
+    var complete = set.enabled(ReplicaState::isActive);
     return complete.size() > 1 && complete.getFirst().equals(set.self())
         ? complete.subList(1, complete.size())
         : List.of();
@@ -316,10 +313,7 @@ public final class DigestAntiEntropy {
     }
 
     private CompletionStage<List<ReplicatedPoint>> remotePage(@Nullable PointId after) {
-      return dependencies
-          .client()
-          .page(peer, id, after, PAGE, PAGE_TIMEOUT)
-          .thenApply(ReplicaClient.Page::points);
+      return dependencies.client().page(peer, id, after, PAGE, PAGE_TIMEOUT);
     }
 
     private CompletionStage<Void> share(
@@ -334,16 +328,8 @@ public final class DigestAntiEntropy {
     }
 
     private CompletionStage<?> merge(List<ReplicatedPoint> touched) {
-      return touched.isEmpty()
-          ? DONE
-          : replica
-              .writes()
-              .submit(
-                  new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(touched)),
-                  true,
-                  fence.terms())
-              .here()
-              .applied();
+      var draft = new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(touched));
+      return touched.isEmpty() ? DONE : replica.writes().apply(draft, fence.terms());
     }
   }
 }

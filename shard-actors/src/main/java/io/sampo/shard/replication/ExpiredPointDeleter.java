@@ -186,7 +186,7 @@ public final class ExpiredPointDeleter {
     var set = sets.of(id);
     return set.settings().expiry().equals(Optional.of(expiry))
         && !sets.movesPoints(id)
-        && sets.retainedFrom(id).isEmpty()
+        && sets.committed().retainedFrom(id.collection()).isEmpty()
         && set.regular().stream()
             .allMatch(peer ->
                 set.states().get(peer) == ReplicaState.ACTIVE && peers.allows(PeerUse.WORK, peer))

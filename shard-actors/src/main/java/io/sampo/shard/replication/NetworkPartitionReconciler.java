@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ReplicationComponents.Dependencies;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -48,22 +49,16 @@ public final class NetworkPartitionReconciler {
     MAJORITY
   }
 
-  public NetworkPartitionReconciler(
-      ReplicaRegistry replicas,
-      ReplicaSetTracker sets,
-      ReplicaClient client,
-      ClusterMembershipView peers,
-      StaleReplicaReadGuard caughtUp,
-      Scheduler scheduler,
-      Executor executor) {
-    this.replicas = replicas;
+  NetworkPartitionReconciler(
+      ReplicaSetTracker sets, StaleReplicaReadGuard caughtUp, Dependencies dependencies) {
+    this.replicas = dependencies.replicas();
     this.sets = sets;
-    this.client = client;
-    this.peers = peers;
+    this.client = dependencies.client();
+    this.peers = dependencies.peers();
     this.caughtUp = caughtUp;
-    this.scheduler = scheduler;
+    this.scheduler = dependencies.scheduler();
     this.startNanos = scheduler.nanoTime();
-    this.executor = executor;
+    this.executor = dependencies.executor();
     requests = new PacedTaskQueue<>(scheduler, executor);
   }
 

@@ -33,12 +33,8 @@ final class ReceiptRevoker {
             .toList();
     return revocations.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : local
-            .submit(
-                new ReplicaWriteRequest.Resolved(ReplicaWriteRequest.NO_OP),
-                false,
-                WriteTerms.NONE.withTag(new WriteTag(0, revocations)))
-            .here()
-            .logged();
+        : local.log(
+            new ReplicaWriteRequest.Resolved(ReplicaWriteRequest.NO_OP),
+            WriteTerms.NONE.withTag(new WriteTag(0, revocations)));
   }
 }

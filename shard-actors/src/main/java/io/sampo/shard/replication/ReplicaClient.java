@@ -91,18 +91,12 @@ public interface ReplicaClient {
    */
   CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit);
 
-  /** A page of a replica's points in ascending id order. An empty page is the last. */
-  record Page(List<ReplicatedPoint> points) {
-    public Page {
-      points = List.copyOf(points);
-    }
-  }
-
   /**
-   * Requests up to {@code most} points of that peer's replica, in id order.
+   * Requests up to {@code most} points of that peer's replica, in id order. An empty page is the
+   * last.
    *
    * @param after the last id of the previous page, or {@code null} for the first
    */
-  CompletionStage<Page> page(
+  CompletionStage<List<ReplicatedPoint>> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit);
 }

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -194,10 +193,7 @@ public final class ReplicaDeactivator {
   }
 
   private Set<PeerId> deadPeers(ReplicaId replica) {
-    return sets.of(replica).states().entrySet().stream()
-        .filter(entry -> entry.getValue() == ReplicaState.DEAD)
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
+    return Set.copyOf(sets.of(replica).peers(ReplicaState.DEAD::equals));
   }
 
   private void failWithoutQuorum(CompletableFuture<Void> done) {

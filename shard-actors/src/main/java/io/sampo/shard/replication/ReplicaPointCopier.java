@@ -2,11 +2,13 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.replication.ReplicationComponents.Dependencies;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
@@ -73,20 +75,14 @@ public final class ReplicaPointCopier {
       List<Stamp> conditions,
       @Nullable PointId after) {}
 
-  /** Creates the copier; {@code executor} reads local points. */
-  public ReplicaPointCopier(
-      ReplicaRegistry replicas,
-      ReplicaSetTracker sets,
-      ReplicaClient client,
-      ConditionReverter reverter,
-      LongSupplier nanoTime,
-      Executor executor) {
-    this.executor = executor;
-    this.replicas = replicas;
+  ReplicaPointCopier(
+      ReplicaSetTracker sets, ConditionReverter reverter, Dependencies dependencies) {
     this.sets = sets;
-    this.client = client;
     this.reverter = reverter;
-    this.nanoTime = nanoTime;
+    this.replicas = dependencies.replicas();
+    this.client = dependencies.client();
+    this.nanoTime = dependencies.scheduler()::nanoTime;
+    this.executor = dependencies.executor();
   }
 
   /**
@@ -125,8 +121,7 @@ public final class ReplicaPointCopier {
     if (local.isEmpty()) {
       return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
     }
-    long untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
-    var step = new Step(source, id, transfer, complete, local.get(), untilNanos);
+    var step = new Step(source, id, transfer, complete, local.get());
     var before = progress.get(key);
     return step.fence
         .awaitSource(client, source, PAGE_TIMEOUT)
@@ -149,19 +144,13 @@ public final class ReplicaPointCopier {
     private final long untilNanos;
     private final DeletedVectorFence fence;
 
-    Step(
-        PeerId source,
-        ReplicaId id,
-        long transfer,
-        boolean complete,
-        ReplicaHandle local,
-        long untilNanos) {
+    Step(PeerId source, ReplicaId id, long transfer, boolean complete, ReplicaHandle local) {
       this.complete = complete;
       this.transfer = transfer;
       this.source = source;
       this.id = id;
       this.local = local;
-      this.untilNanos = untilNanos;
+      this.untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
       this.fence = new DeletedVectorFence(replicas.schemas(), id);
     }
 
@@ -186,11 +175,7 @@ public final class ReplicaPointCopier {
       if (!complete && !sets.isFilledBy(id, transfer)) {
         return reject("transfer " + transfer + " is over");
       }
-      return local
-          .writes()
-          .submit(new ReplicaWriteRequest.Local(operation), true, fence.terms())
-          .here()
-          .applied();
+      return local.writes().apply(new ReplicaWriteRequest.Local(operation), fence.terms());
     }
 
     private boolean accepts(Progress now) {
@@ -212,9 +197,7 @@ public final class ReplicaPointCopier {
     }
 
     private CompletionStage<List<ReplicatedPoint>> page(Progress now) {
-      return client
-          .page(source, id, now.after(), PAGE, PAGE_TIMEOUT)
-          .thenApply(ReplicaClient.Page::points);
+      return client.page(source, id, now.after(), PAGE, PAGE_TIMEOUT);
     }
 
     /**
@@ -266,7 +249,7 @@ public final class ReplicaPointCopier {
                   Deadline.in("Transfer", PAGE_TIMEOUT))
               .stream()
               .collect(Collectors.toMap(ReplicatedPoint::id, ReplicatedPoint::stamps));
-      var foreign = sets.foreign(id);
+      var foreign = sets.committed().foreign(id);
       return points.stream()
           .filter(point -> !(point.stamps().alive() && foreign.test(point.id())))
           .filter(point -> {
@@ -282,18 +265,14 @@ public final class ReplicaPointCopier {
           .thenApply(Receipts::toList)
           .thenCompose(receipts ->
               ReceiptRevoker.revokeUnknown(local.writes(), complete ? receipts : List.of())
-                  .thenApply(_ -> receipts))
-          .thenCompose(receipts ->
-              receipts.isEmpty()
-                  ? CompletableFuture.completedFuture(0L)
-                  : local
-                      .writes()
-                      .submit(
-                          new ReplicaWriteRequest.Local(ReplicaWriteRequest.NO_OP),
-                          false,
-                          WriteTerms.NONE.withTag(new WriteTag(0, receipts)))
-                      .here()
-                      .logged());
+                  .thenCompose(_ -> log(receipts)));
+    }
+
+    private CompletionStage<?> log(List<Receipt> receipts) {
+      var terms = WriteTerms.NONE.withTag(new WriteTag(0, receipts));
+      return receipts.isEmpty()
+          ? CompletableFuture.completedFuture(null)
+          : local.writes().log(new ReplicaWriteRequest.Local(ReplicaWriteRequest.NO_OP), terms);
     }
 
     private CompletionStage<Boolean> end(Progress now) {

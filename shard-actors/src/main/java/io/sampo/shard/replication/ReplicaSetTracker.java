@@ -5,9 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ShardLeader;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.CollectionSettings;
 import java.time.Duration;
@@ -15,13 +13,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /// The replica set of every shard as this peer sees it: the committed states, plus the replicas
 /// that this peer has disabled after a failure. Thread-safe.
@@ -93,6 +89,11 @@ public final class ReplicaSetTracker {
     return self;
   }
 
+  /** Returns the committed metadata from which the sets are derived. */
+  ReplicaMetadataView committed() {
+    return committed;
+  }
+
   /** Returns the shard's replica set, which is empty if the shard does not exist. */
   public ReplicaSet of(ReplicaId id) {
     return known(id).set();
@@ -111,11 +112,6 @@ public final class ReplicaSetTracker {
   /** See {@link ReplicaMetadataView#watch}. */
   public BooleanSupplier watch(ReplicaId id) {
     return committed.watch(id);
-  }
-
-  /** Calls the listener after each metadata change. */
-  void listen(Runnable listener) {
-    committed.listen(listener);
   }
 
   /** Names the shard for the log. */
@@ -169,37 +165,9 @@ public final class ReplicaSetTracker {
     return known(id).recovering();
   }
 
-  /** See {@link ReplicaMetadataView#retainedFrom}. */
-  OptionalLong retainedFrom(ReplicaId id) {
-    return committed.retainedFrom(id.collection());
-  }
-
   /** Returns true if points of the shard's collection are migrating between shards. */
   public boolean movesPoints(ReplicaId id) {
     return committed.shard(id).filter(CommittedShardMetadata::movesPoints).isPresent();
-  }
-
-  /**
-   * Returns a predicate that matches the point ids that this shard does not own. During resharding,
-   * an id matches only if the shard owns it in neither the old nor the new hash ring.
-   */
-  Predicate<PointId> foreign(ReplicaId id) {
-    return committed.foreign(id);
-  }
-
-  /**
-   * Like {@link #foreign}, and also matches the ids that a resharding is deleting from the shard.
-   */
-  Predicate<PointId> foreignOrLeaving(ReplicaId id) {
-    return committed.foreignOrLeaving(id);
-  }
-
-  /**
-   * Returns a filter that matches the points that this shard does not own. Returns empty if the
-   * collection was never resharded.
-   */
-  Optional<Filter> foreignFilter(ReplicaId id) {
-    return committed.foreignFilter(id);
   }
 
   /** Completes when this peer has applied the metadata index, or fails after {@code limit}. */

@@ -38,80 +38,42 @@ public record ReplicationComponents(
 
   /** Creates the components without starting them. */
   public static ReplicationComponents of(ReplicaSetTracker sets, Dependencies dependencies) {
-
+    var replicas = dependencies.replicas();
+    var peers = dependencies.peers();
+    var client = dependencies.client();
+    var scheduler = dependencies.scheduler();
+    var executor = dependencies.executor();
     var deactivation =
         new ReplicaDeactivator(
             sets,
             dependencies.agreed(),
             dependencies.declaring(),
-            dependencies.client(),
-            dependencies.peers(),
-            dependencies.scheduler(),
-            dependencies.executor());
-    var catchUp = new WalCatchUp(dependencies.replicas(), sets, dependencies.client());
-    var caughtUp =
-        new StaleReplicaReadGuard(
-            dependencies.replicas(),
-            sets,
-            catchUp,
-            deactivation,
-            dependencies.peers(),
-            dependencies.scheduler(),
-            dependencies.executor());
-    var exchange =
-        new ReplicaExchange(
-            sets, catchUp, dependencies.client(), deactivation, dependencies.peers());
+            client,
+            peers,
+            scheduler,
+            executor);
+    var catchUp = new WalCatchUp(replicas, sets, client);
+    var caughtUp = new StaleReplicaReadGuard(sets, catchUp, deactivation, dependencies);
+    var exchange = new ReplicaExchange(sets, catchUp, client, deactivation, peers);
     var leadership =
-        new ShardLeadership(
-            sets,
-            dependencies.elector(),
-            exchange,
-            deactivation,
-            dependencies.peers(),
-            dependencies.agreed());
-    var coordinator =
-        new WriteCoordinator(sets, deactivation, dependencies.peers(), dependencies.scheduler());
-    var leader = new WriteLeader(sets, leadership, exchange, coordinator, dependencies.peers());
-    var reverter =
-        new ConditionReverter(dependencies.replicas(), sets, catchUp, leader, dependencies.peers());
+        new ShardLeadership(sets, dependencies.elector(), exchange, deactivation, peers);
+    var coordinator = new WriteCoordinator(sets, deactivation, peers, scheduler);
+    var leader = new WriteLeader(sets, leadership, exchange, coordinator, peers);
+    var reverter = new ConditionReverter(replicas, sets, catchUp, leader, peers);
+    var watermarks = new ListenerWatermarks(replicas, sets, client, reverter::catchUp);
     return new ReplicationComponents(
         sets,
         deactivation,
         catchUp,
         reverter,
-        new ReplicaPointCopier(
-            dependencies.replicas(),
-            sets,
-            dependencies.client(),
-            reverter,
-            dependencies.scheduler()::nanoTime,
-            dependencies.executor()),
+        new ReplicaPointCopier(sets, reverter, dependencies),
         caughtUp,
-        new AntiEntropy(
-            dependencies.replicas(),
-            sets,
-            dependencies.client(),
-            deactivation,
-            dependencies.peers(),
-            dependencies.foundDifference(),
-            dependencies.scheduler(),
-            dependencies.executor()),
-        new NetworkPartitionReconciler(
-            dependencies.replicas(),
-            sets,
-            dependencies.client(),
-            dependencies.peers(),
-            caughtUp,
-            dependencies.scheduler(),
-            dependencies.executor()),
+        new AntiEntropy(sets, deactivation, dependencies),
+        new NetworkPartitionReconciler(sets, caughtUp, dependencies),
         leader,
-        new CommitVerifier(sets, dependencies.replicas(), dependencies.client()),
-        new TombstoneRetention(
-            sets,
-            dependencies.peers(),
-            new ListenerWatermarks(
-                dependencies.replicas(), sets, dependencies.client(), reverter::catchUp)),
-        new TombstoneSweeper(dependencies.replicas()));
+        new CommitVerifier(sets, replicas, client),
+        new TombstoneRetention(sets, peers, watermarks),
+        new TombstoneSweeper(replicas));
   }
 
   /** Starts the background checks of this peer's replicas. */

@@ -68,14 +68,13 @@ public final class ShardLeadership {
       LeaderElector elector,
       ReplicaExchange exchange,
       ReplicaDeactivator deactivation,
-      ClusterMembershipView peers,
-      ReplicaMetadataView committed) {
+      ClusterMembershipView peers) {
     this.sets = sets;
     this.elector = elector;
     this.exchange = exchange;
     this.deactivation = deactivation;
     this.peers = peers;
-    committed.listen(this::evictTerms);
+    sets.committed().listen(this::evictTerms);
   }
 
   /**

@@ -12,6 +12,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ReplicaReadinessRule.CatchUpResponse;
 import io.sampo.shard.replication.ReplicaReadinessRule.Connectivity;
 import io.sampo.shard.replication.ReplicaReadinessRule.Verdict;
+import io.sampo.shard.replication.ReplicationComponents.Dependencies;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
@@ -119,21 +120,18 @@ public final class StaleReplicaReadGuard {
   /** The metadata index at which {@link #sources} were last compared. */
   private volatile long comparedIndex = -1;
 
-  public StaleReplicaReadGuard(
-      ReplicaRegistry replicas,
+  StaleReplicaReadGuard(
       ReplicaSetTracker sets,
       WalCatchUp catchUp,
       ReplicaDeactivator deactivation,
-      ClusterMembershipView peers,
-      Scheduler scheduler,
-      Executor executor) {
-    this.scheduler = scheduler;
-    this.replicas = replicas;
+      Dependencies dependencies) {
+    this.scheduler = dependencies.scheduler();
+    this.replicas = dependencies.replicas();
     this.sets = sets;
     this.catchUp = catchUp;
     this.deactivation = deactivation;
-    this.peers = peers;
-    this.executor = executor;
+    this.peers = dependencies.peers();
+    this.executor = dependencies.executor();
     attempts = new PacedTaskQueue<>(scheduler, executor);
   }
 
@@ -148,7 +146,7 @@ public final class StaleReplicaReadGuard {
     replicas.onMissedWrite(this::onMissedWrite);
     replicas.onNeeded(attempts::prioritize);
     replicas.all().keySet().forEach(this::confirm);
-    sets.listen(this::onMetadataChange);
+    sets.committed().listen(this::onMetadataChange);
     awaitCurrentMetadata();
   }
 

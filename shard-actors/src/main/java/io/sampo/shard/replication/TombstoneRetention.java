@@ -30,7 +30,7 @@ public record TombstoneRetention(
     var set = sets.of(replica);
     long hlt =
         Math.min(
-            sets.retainedFrom(replica).orElse(Long.MAX_VALUE),
+            sets.committed().retainedFrom(replica.collection()).orElse(Long.MAX_VALUE),
             ownWritesBefore(replica, set, nowMillis));
     return hlt > Long.MIN_VALUE && hasListener(set) ? listeners.limit(replica, hlt) : hlt;
   }
@@ -58,7 +58,7 @@ public record TombstoneRetention(
                 .filter(peer -> hasListener(set) && set.states().containsKey(peer))
                 .map("peer %s is down or behind"::formatted))
         .or(() ->
-            sets.retainedFrom(replica).isPresent()
+            sets.committed().retainedFrom(replica.collection()).isPresent()
                 ? Optional.of("a restore or a standby link may still deliver older writes")
                 : Optional.empty());
   }

@@ -23,6 +23,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -156,23 +157,19 @@ public final class WalCatchUp {
 
   private CompletionStage<Result> fetchBatch(
       PeerId source, ReplicaId id, long lastEpoch, long taken) {
-    var local = replicas.find(id).filter(ReplicaHandle::isOpen);
-    if (local.isEmpty()) {
+    var local = replicas.find(id).filter(ReplicaHandle::isOpen).orElse(null);
+    if (local == null) {
       return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
     }
     return local
-        .get()
         .log()
         .position()
         .thenCompose(now -> request(source, id, now.versionVector()))
         .thenCompose(offer ->
             offer.missing() instanceof WalDelta.Operations(var operations, _)
                     && !operations.isEmpty()
-                ? local
-                    .get()
-                    .files()
-                    .whileOpen(() -> take(source, id, local.get(), offer, lastEpoch, taken))
-                : take(source, id, local.get(), offer, lastEpoch, taken));
+                ? local.files().whileOpen(() -> take(source, id, local, offer, lastEpoch, taken))
+                : take(source, id, local, offer, lastEpoch, taken));
   }
 
   private CompletionStage<ReplicaClient.DeltaResponse> request(
@@ -214,21 +211,13 @@ public final class WalCatchUp {
         var operations = Objects.requireNonNull(byOrphan.get(false));
         // The replica logs in the order of submission, so the revocations precede the operations.
         var _ = ReceiptRevoker.revokeUnknown(local.writes(), deposed(source, id, operations));
-        List<CompletableFuture<Long>> logged =
-            operations.stream()
-                .map(operation ->
-                    local
-                        .writes()
-                        .submit(
-                            new ReplicaWriteRequest.Copied(operation.stamp(), operation.update()),
-                            false,
-                            terms
-                                .and(() -> !isOrphan.test(operation))
-                                .withTag(tag(source, id, operation)))
-                        .here()
-                        .logged()
-                        .toCompletableFuture())
-                .toList();
+        var logged = new ArrayList<CompletionStage<Long>>();
+        for (var operation : operations) {
+          var copy = new ReplicaWriteRequest.Copied(operation.stamp(), operation.update());
+          var ownTerms =
+              terms.and(() -> !isOrphan.test(operation)).withTag(tag(source, id, operation));
+          logged.add(local.writes().log(copy, ownTerms));
+        }
         long sum = taken + operations.size();
         yield Futures.all(logged)
             .handle((_, failure) -> Optional.ofNullable(failure))
@@ -334,21 +323,18 @@ public final class WalCatchUp {
   private CompletionStage<Result> finish(
       ReplicaId id, ReplicaHandle local, Result.CaughtUp caughtUp) {
     var foreign =
-        local.state() == ReplicaState.RECOVERY ? sets.foreignFilter(id).orElse(null) : null;
+        local.state() == ReplicaState.RECOVERY
+            ? sets.committed().foreignFilter(id).orElse(null)
+            : null;
     if (foreign == null) {
       return local.log().settled().thenApply(_ -> caughtUp);
     }
+    var strays = new ShardReadRequest.Count(foreign, true);
     return local
         .log()
         .settled()
-        .thenCompose(_ ->
-            local
-                .reads()
-                .data()
-                .stored()
-                .read(
-                    new ShardReadRequest.Count(foreign, true),
-                    Deadline.in("Transfer", SCAN_TIMEOUT)))
+        .thenCompose(
+            _ -> local.reads().data().stored().read(strays, Deadline.in("Transfer", SCAN_TIMEOUT)))
         .thenApply(count -> count == 0 ? caughtUp : new Result.WalTruncated(caughtUp.yours()));
   }
 
@@ -362,7 +348,10 @@ public final class WalCatchUp {
     return (state == null || !state.mayLeadWrites())
         && lacking.operations().stream()
             .flatMap(taken -> created(taken.update()))
-            .anyMatch(state == null ? sets.foreignOrLeaving(id) : sets.foreign(id));
+            .anyMatch(
+                state == null
+                    ? sets.committed().foreignOrLeaving(id)
+                    : sets.committed().foreign(id));
   }
 
   /** Returns the ids of the points that the operation may create. */

@@ -16,11 +16,9 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /// Turns the progress of a write at each replica into a {@link WriteOutcome}. Its futures never
 /// fail, so that a write waits for all replicas even after one has failed. Thread-safe.
@@ -33,12 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// | is logged, but the data reject it, as for a missing point | `Rejected` |
 /// | is refused because its leader is deposed | `Outdated` |
 /// | fails in any other way | `Failed` |
-final class WriteOutcomeCollector {
-  private final Scheduler scheduler;
-
-  WriteOutcomeCollector(Scheduler scheduler) {
-    this.scheduler = scheduler;
-  }
+record WriteOutcomeCollector(Scheduler scheduler) {
 
   /** Collects the outcomes of all replicas, the local one first. */
   CompletionStage<List<WriteOutcome>> gather(
@@ -111,47 +104,38 @@ final class WriteOutcomeCollector {
       scheduler.within(timeout, applied);
     }
     return applied
-        .handle((operation, failure) -> new Applied(operation, failure))
-        .thenCompose(end -> end.after(peer, logged));
+        .handle((operation, failure) ->
+            failure == null
+                ? CompletableFuture.completedFuture(done(peer, operation, Status.COMPLETED))
+                : logged.thenApply(first -> unapplied(first, Futures.cause(failure))))
+        .thenCompose(outcome -> outcome);
   }
 
-  /** The result of applying an operation that was logged. */
-  private record Applied(@Nullable Long operation, @Nullable Throwable failure) {
-    CompletionStage<WriteOutcome> after(PeerId peer, CompletableFuture<WriteOutcome> logged) {
-      if (operation != null) {
-        return CompletableFuture.completedFuture(done(peer, operation, Status.COMPLETED));
-      }
-      var cause = cause(failure);
-      return logged.thenApply(first -> {
-        if (!(first instanceof WriteOutcome.Done(_, var result))) {
-          return first;
-        }
-        if (cause instanceof TimeoutException) {
-          return new WriteOutcome.Done(
-              peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
-        }
-        return cause instanceof RejectedException rejected
-            ? new WriteOutcome.Rejected(peer, rejected.rejection())
-            : failed(peer, cause);
-      });
+  /** Returns the outcome of a write that was not applied, given that of logging it. */
+  private static WriteOutcome unapplied(WriteOutcome logged, Throwable cause) {
+    if (!(logged instanceof WriteOutcome.Done(var peer, var result))) {
+      return logged;
     }
+    if (cause instanceof TimeoutException) {
+      return new WriteOutcome.Done(
+          peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
+    }
+    return cause instanceof RejectedException rejected
+        ? new WriteOutcome.Rejected(peer, rejected.rejection())
+        : failed(peer, cause);
   }
 
   private static WriteOutcome done(PeerId peer, long operation, Status status) {
     return new WriteOutcome.Done(peer, new UpdateResult(operation, status));
   }
 
-  private static WriteOutcome failed(PeerId peer, @Nullable Throwable failure) {
-    var cause = cause(failure);
+  private static WriteOutcome failed(PeerId peer, Throwable failure) {
+    var cause = Futures.cause(failure);
     if (cause instanceof StaleLeaderException outdated) {
       return new WriteOutcome.Outdated(peer, outdated.rejection());
     }
-    var error = StorageException.rejectionOf(Objects.requireNonNull(cause));
+    var error = StorageException.rejectionOf(cause);
     return new WriteOutcome.Failed(
         peer, cause instanceof RejectedException ? error : error.about("peer " + peer));
-  }
-
-  private static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure == null ? null : Futures.cause(failure);
   }
 }

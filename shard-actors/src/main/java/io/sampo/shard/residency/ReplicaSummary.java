@@ -97,12 +97,12 @@ public record ReplicaSummary(
   }
 
   public ShardInfo info() {
-    return ShardStatsCodec.readInfo(details);
+    return ShardStatsCodec.read(details).info();
   }
 
   /** Returns the statistics without totals. */
   public ShardStats stats() {
-    var segments = ShardStatsCodec.readSegments(details);
+    var segments = ShardStatsCodec.read(details).segments();
     var idle =
         segments.stream()
             .map(one -> new OptimizerReport.SegmentSize(one.number(), one.points()))
@@ -119,7 +119,7 @@ public record ReplicaSummary(
   /** Returns the disk usage. Indexes count towards the id tracker, and nothing is in memory. */
   public List<ShardComponentMemoryUsage> memoryUsage() {
     var parts = Stream.<ShardComponentMemoryUsage>builder();
-    for (var segment : ShardStatsCodec.readSegments(details)) {
+    for (var segment : ShardStatsCodec.read(details).segments()) {
       long rest = segment.diskBytes() - segment.payloadBytes();
       parts.add(onDisk(Kind.PAYLOAD, "", segment.payloadBytes()));
       for (var named : segment.vectors().entrySet()) {

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 
 /** Binary codec for the info and the segment statistics in a {@link ReplicaSummary}. */
 final class ShardStatsCodec {
-  private record Content(ShardInfo info, List<SegmentStats> segments) {}
+  record Content(ShardInfo info, List<SegmentStats> segments) {}
 
   private ShardStatsCodec() {}
 
@@ -42,15 +42,7 @@ final class ShardStatsCodec {
         .toBytes();
   }
 
-  static ShardInfo readInfo(byte[] bytes) {
-    return read(bytes).info();
-  }
-
-  static List<SegmentStats> readSegments(byte[] bytes) {
-    return read(bytes).segments();
-  }
-
-  private static Content read(byte[] bytes) {
+  static Content read(byte[] bytes) {
     var in = ByteReader.littleEndian(bytes);
     var status = CollectionInfo.Status.valueOf(in.text());
     long points = in.int64();

@@ -59,14 +59,10 @@ public final class UpdateChunkQueue {
    * update. A condition selects other points when it is evaluated again, so its chunks get none.
    */
   private static WriteTerms leadingTerms(PendingUpdate update, int number, WriteEffect effect) {
-    var terms = update.terms();
-    var id = terms.id();
-    return new WriteTerms(
-        terms.mayBegin(),
-        terms.tag(),
-        id == null || effect.changed() != null ? null : id.withChunk(number),
-        terms.notBeforeMillis(),
-        terms.isTimed());
+    var id = update.terms().id();
+    return update
+        .terms()
+        .withId(id == null || effect.changed() != null ? null : id.withChunk(number));
   }
 
   /** Returns the next chunk to log, or {@code null} if none is left. */

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +58,6 @@ public final class WalApplyWorker {
 
   private final ShardEngine engine;
   private final Path folder;
-  private final JvmErrorTranslator errors;
   private final Executor small;
   private final Executor bulk;
   private final Executor builds;
@@ -97,7 +97,6 @@ public final class WalApplyWorker {
   public WalApplyWorker(ShardEngine engine, Setup setup) {
     this.engine = engine;
     this.folder = setup.folder();
-    this.errors = new JvmErrorTranslator(folder);
     this.small = setup.small();
     this.bulk = work -> (engine.schema().hasTenants() ? setup.own() : setup.bulk()).execute(work);
     this.builds = setup.bulk();
@@ -234,12 +233,12 @@ public final class WalApplyWorker {
    * The caller must be the engine's only writer.
    */
   private Optional<Rejection> applyOnCallingThread(OperationLogged taken) {
-    return errors.contain(() -> engine.apply(taken.operation(), taken.stamp(), migrate(taken)));
+    return contain(() -> engine.apply(taken.operation(), taken.stamp(), migrate(taken)));
   }
 
   private Optional<Rejection> applyInParts(OperationLogged taken, LongOperation operation) {
     var whole = migrate(taken);
-    return errors.contain(() ->
+    return contain(() ->
         engine.applyInParts(
             taken.operation(),
             taken.stamp(),
@@ -312,7 +311,22 @@ public final class WalApplyWorker {
   public <T> T readOnCallingThread(Function<LocalShardReader, T> work) {
     var view = engine.view().stored();
     try (var _ = view.tryEnter()) {
-      return errors.contain(() -> work.apply(view));
+      return contain(() -> work.apply(view));
+    }
+  }
+
+  /**
+   * Converts JVM errors that concern only this shard to exceptions that it can handle. All other
+   * errors, especially out-of-memory, propagate and end the process.
+   */
+  private <T> T contain(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (InternalError fault) { // the OS could not read a page of a mapped file
+      throw new StorageException(
+          new StorageFailure.Unavailable(folder, String.valueOf(fault.getMessage())), fault);
+    } catch (StackOverflowError | AssertionError bug) {
+      throw new IllegalStateException(bug.toString(), bug);
     }
   }
 
@@ -338,12 +352,11 @@ public final class WalApplyWorker {
     while (doneBytes < YIELD_AFTER_BYTES) {
       Task task;
       synchronized (this) {
-        var next = tasks.peekFirst();
-        if (next == null) {
+        task = tasks.peekFirst();
+        if (task == null) {
           running = false;
           return;
         }
-        task = next;
       }
       WritePool.offerTurn();
       if (!current.equals(bulk)
@@ -368,7 +381,7 @@ public final class WalApplyWorker {
     }
     List<Runnable> woken = null;
     try {
-      errors.contain(() -> {
+      contain(() -> {
         task.work().run();
         return true;
       });

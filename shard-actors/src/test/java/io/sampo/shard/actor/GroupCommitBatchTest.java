@@ -144,7 +144,8 @@ class GroupCommitBatchTest {
   void aRetryIsStampedAfterItsLowerBound() {
     long bound = clock.millis() + 5_000;
     var retry =
-        PendingUpdate.of(upsert(1), false, new WriteTerms(() -> true, WriteTag.NONE, null, bound));
+        PendingUpdate.of(
+            upsert(1), false, new WriteTerms(() -> true, WriteTag.NONE, null, bound, false));
 
     var logged = (ReplicaEvent.OperationLogged) decide(ACTIVE, List.of(retry)).events().getFirst();
 
@@ -192,7 +193,7 @@ class GroupCommitBatchTest {
         new ReplicaWriteRequest.Resolved(
             ReplicaFixture.operation(point), new WriteEffect(changed, null, null)),
         false,
-        new WriteTerms(() -> true, WriteTag.NONE, id, 0));
+        new WriteTerms(() -> true, WriteTag.NONE, id, 0, false));
   }
 
   private GroupCommitBatch decide(ReplicaFsmState state, List<PendingUpdate> waiting) {

@@ -43,7 +43,7 @@ class ReplicaFormatsTest {
     var known = VersionVector.NONE.with(STAMP).with(new Stamp(new PeerId(7), 1, 1, 1));
     var coverage =
         VersionToWalOffsetIndex.NONE.after(256, known).merged(VersionVector.NONE.with(STAMP));
-    var replica = new ReplicaFsmState(state, known, 1L << 60, 300, coverage);
+    var replica = new ReplicaFsmState(state, known, 1L << 60, 300, coverage, Receipts.NONE);
     assertThat(ReplicaStateCodec.read(ReplicaStateCodec.write(replica))).isEqualTo(replica);
   }
 

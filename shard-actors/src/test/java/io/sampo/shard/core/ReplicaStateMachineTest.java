@@ -3,6 +3,7 @@ package io.sampo.shard.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaCommand.Append;
 import io.sampo.shard.model.ReplicaCommand.SetState;
@@ -38,7 +39,7 @@ class ReplicaStateMachineTest {
   @EnumSource(ReplicaState.class)
   void takesUnforcedOperationsExactlyWhereItsStateAcceptsThem(ReplicaState state) {
     var decision = ReplicaStateMachine.decide(in(state), new Append(stamp(1), NOTHING, false));
-    if (state.accepts() == ReplicaState.Acceptance.ALWAYS) {
+    if (state.getsWrites()) {
       assertThat(decision).isInstanceOf(ReplicaCommandResult.Accepted.class);
     } else {
       assertThat(decision).isInstanceOf(ReplicaCommandResult.Rejected.class);
@@ -189,7 +190,8 @@ class ReplicaStateMachineTest {
   }
 
   private static ReplicaFsmState in(ReplicaState state) {
-    return new ReplicaFsmState(state, VersionVector.NONE, 0, 0, VersionToWalOffsetIndex.NONE);
+    return new ReplicaFsmState(
+        state, VersionVector.NONE, 0, 0, VersionToWalOffsetIndex.NONE, Receipts.NONE);
   }
 
   private static Stamp stamp(long tick) {

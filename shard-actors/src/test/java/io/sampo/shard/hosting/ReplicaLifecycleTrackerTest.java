@@ -12,7 +12,6 @@ import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ReplicaLifecycleTrackerTest {
@@ -47,8 +46,7 @@ class ReplicaLifecycleTrackerTest {
 
   @Test
   void theOutcomeWaitsForAllOfThem() {
-    var outcome = new CompletableFuture<Void>();
-    replicas.whenSettled(List.of(first.id(), second.id()), outcome);
+    var outcome = replicas.whenSettled(List.of(first.id(), second.id()));
     first.settle();
     assertThat(outcome).isNotDone();
     second.settle();
@@ -57,14 +55,12 @@ class ReplicaLifecycleTrackerTest {
 
   @Test
   void theOutcomeFailsWithAReplicaThatFailsOrIsNotHere() {
-    var outcome = new CompletableFuture<Void>();
-    replicas.whenSettled(List.of(first.id(), second.id()), outcome);
+    var outcome = replicas.whenSettled(List.of(first.id(), second.id()));
     first.settle();
     second.fail(new IllegalStateException("torn"));
     assertThat(outcome.exceptionNow()).hasMessage("torn");
 
-    var unknown = new CompletableFuture<Void>();
-    replicas.whenSettled(List.of(id(9)), unknown);
+    var unknown = replicas.whenSettled(List.of(id(9)));
     assertThat(unknown.exceptionNow()).isInstanceOf(RejectedException.class);
   }
 

@@ -24,6 +24,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,11 +180,9 @@ public record PeerReplicationClient(
   }
 
   @Override
-  public CompletionStage<Page> page(
+  public CompletionStage<List<ReplicatedPoint>> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit) {
-    return requests
-        .ask(peer, replica, new ReadRequest.States(after, most), "Transfer", limit)
-        .thenApply(Page::new);
+    return requests.ask(peer, replica, new ReadRequest.States(after, most), "Transfer", limit);
   }
 
   private static CompletionStage<Long> result(CompletionStage<List<Result>> results, int at) {

@@ -7,7 +7,6 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteOptions;
-import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
@@ -44,7 +43,7 @@ record LocalPointWrite(
 
   CompletionStage<UpdateResult> run(Leader leader, BooleanSupplier mayBegin) {
     var writeId = loggedId();
-    var terms = new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0);
+    var terms = WriteTerms.when(mayBegin).withId(writeId);
     if (writeId != null && mayOverlapOtherParts(writeId)) {
       return runRemainder(leader, terms, writeId);
     }
