@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -40,6 +41,22 @@ public interface Scheduler extends Executor {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  /**
+   * Blocks until the condition holds, which it tests after each {@code interval}.
+   *
+   * @return false if the limit has passed first, or the thread was interrupted
+   */
+  default boolean pollUntil(Duration limit, Duration interval, BooleanSupplier condition) {
+    long startNanos = nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (nanoTime() - startNanos >= limit.toNanos() || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      waitFor(interval);
+    }
+    return true;
   }
 
   /**

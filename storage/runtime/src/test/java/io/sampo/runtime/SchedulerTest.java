@@ -38,6 +38,19 @@ class SchedulerTest {
   }
 
   @Test
+  void pollingEndsWithItsConditionAtItsLimitOrAfterAnInterrupt() {
+    var time = SystemScheduler.INSTANCE;
+    var checks = new int[1];
+
+    assertThat(time.pollUntil(Duration.ofDays(1), Duration.ZERO, () -> ++checks[0] == 3)).isTrue();
+    assertThat(checks[0]).isEqualTo(3);
+    assertThat(time.pollUntil(Duration.ZERO, Duration.ofDays(1), () -> false)).isFalse();
+    Thread.currentThread().interrupt();
+    assertThat(time.pollUntil(Duration.ofDays(1), Duration.ofDays(1), () -> false)).isFalse();
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
   void aRunThatThrowsIsNotTheLast() {
     var time = new Manual();
     var runs = new int[1];

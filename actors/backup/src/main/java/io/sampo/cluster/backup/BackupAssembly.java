@@ -4,19 +4,15 @@ import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.ArchiveContext;
 import io.sampo.cluster.backup.archive.ArchiveService;
-import io.sampo.cluster.backup.incremental.BackupRepository;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.LocalBackups;
 import io.sampo.cluster.backup.incremental.ScheduledBackups;
 import io.sampo.cluster.backup.incremental.StoreCopier;
-import io.sampo.cluster.backup.restore.CatalogRestoresApi;
-import io.sampo.cluster.backup.restore.LocalForkReplicas;
 import io.sampo.cluster.backup.restore.PeerRestoreClient;
 import io.sampo.cluster.backup.restore.RestoreClient;
 import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
-import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.LastBackupMonitor;
@@ -25,30 +21,19 @@ import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.snapshot.SnapshotSelector;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.job.RepeatedTask;
-import io.sampo.cluster.data.custody.Custody;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.write.StampedWriter;
-import io.sampo.runtime.ClusterClock;
-import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
-import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.ReplicaPointCopier;
-import io.sampo.shard.replication.WalCatchUp;
-import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.transfer.files.LocalReplicaFileStore;
-import io.sampo.transfer.files.RemoteFileDownloader;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,39 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class BackupAssembly {
   private static final Logger LOG = LoggerFactory.getLogger(BackupAssembly.class);
 
-  /**
-   * What the feature needs of the data plane.
-   *
-   * @param restores what the steps of restores need
-   * @param files access to the files of local replicas
-   * @param others access to the files of other peers; empty on a single node
-   * @param counts metrics for running and finished snapshots
-   * @param shortTasks the executor for short tasks such as listing
-   * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
-   * @param longTasks the executor for long tasks that copy whole snapshots
-   */
-  public record Dependencies(
-      RestoreService.Dependencies restores,
-      LocalReplicaFileStore files,
-      Custody custody,
-      Optional<RemoteFileDownloader> others,
-      ReplicaClient otherReplicas,
-      WalCatchUp catchUp,
-      ReplicaPointCopier pointCopier,
-      OperationFeed feed,
-      StampedWriter stamped,
-      MemoryBudget memory,
-      SnapshotOperationCounters counts,
-      ClusterClock clock,
-      Supplier<UUID> ids,
-      Executor shortTasks,
-      Executor fileTasks,
-      Executor longTasks) {}
-
   private final BackupFoundation foundation;
-  private final Dependencies dependencies;
-  private final RestoreService.Dependencies services;
-  private final SoleReplicaFiles replicaFiles;
+  private final BackupContext context;
   private final StagedSnapshots staged;
   private final LocalBackups local;
   private final ArchiveService archives;
@@ -101,123 +55,63 @@ public final class BackupAssembly {
   private final SnapshotService snapshots;
   private final StoreCopier copier;
 
-  private BackupAssembly(BackupFoundation foundation, Dependencies dependencies) {
+  /** Builds the feature, deletes the temporary files of a previous run, and serves its calls. */
+  public BackupAssembly(
+      BackupFoundation foundation,
+      BackupContext context,
+      OperationFeed feed,
+      StampedWriter stamped,
+      SnapshotOperationCounters counts) {
     this.foundation = foundation;
-    this.dependencies = dependencies;
-    services = dependencies.restores();
-    var ids = dependencies.ids();
-    replicaFiles =
-        new SoleReplicaFiles(
-            services.self(),
-            services.catalog(),
-            dependencies.files(),
-            services.incarnations(),
-            ids);
-    staged =
-        new StagedSnapshots(
-            foundation.temporary().sibling("restores"),
-            services.catalog(),
-            replicaFiles,
-            dependencies.memory());
-    var frozen = dependencies.files().frozen();
-    var pinner =
-        new ReplicaFilePinner(
-            services.self(),
-            services.replicas(),
-            dependencies.others(),
-            peer -> services.members().allows(PeerUse.WORK, peer),
-            frozen,
-            ids);
-    var ofBackups = backupDependencies();
-    var captures = newCaptures(pinner);
-    local = new LocalBackups(ofBackups, captures);
+    this.context = context;
+    var settings = foundation.settings();
+    var peers = context.peers();
+    staged = new StagedSnapshots(context);
+    var pinner = new ReplicaFilePinner(context);
+    var listener = new ListenerCatchUp(context);
+    var selector =
+        new SnapshotSelector(context, settings.config().get(StorageKeys.IS_LISTENER), listener);
+    var captures = new ShardCapture(context.catalog(), selector, listener, pinner, peers);
+    local = new LocalBackups(context, captures);
     copier =
-        new StoreCopier(
-            foundation.settings().folder().toAbsolutePath().normalize(),
-            foundation.temporary(),
-            foundation.peers());
-    archives = new ArchiveService(archiveContext(local), foundation.archiverClient());
-    restoreClient =
-        new PeerRestoreClient(
-            foundation.peers(), local::find, services.commands(), services.members());
-    restores = new RestoreService(services, restoreClient, staged, this::reopen);
-    backups = new BackupService(ofBackups, local, archives, restores);
+        new StoreCopier(settings.folder().toAbsolutePath().normalize(), context.temporary(), peers);
+    archives = new ArchiveService(archiveContext(feed, stamped), foundation.archiverClient());
+    restoreClient = new PeerRestoreClient(context, local::find);
+    restores = new RestoreService(context, restoreClient, staged, this::reopen);
+    backups = new BackupService(context, local, archives, restores);
+    var creator =
+        new SnapshotCreator(
+            captures,
+            context.temporary(),
+            context.memory(),
+            () -> context.members().bounded(context.clock().instant()));
     snapshots =
         new SnapshotService(
-            new SnapshotService.Dependencies(
-                foundation.settings(),
-                services.self(),
-                services.catalog(),
-                services.members(),
-                foundation.store(),
-                foundation.temporary(),
-                new SnapshotCreator(
-                    captures,
-                    foundation.temporary(),
-                    dependencies.memory(),
-                    () -> services.members().bounded(dependencies.clock().instant())),
-                pinner,
-                staged,
-                restores,
-                dependencies.counts(),
-                dependencies.clock(),
-                services.scheduler(),
-                dependencies.shortTasks(),
-                dependencies.longTasks()),
-            backups,
-            new CatalogRestoresApi(services.catalog(), services.commands(), services.members()),
-            archives);
+            context, settings, creator, staged, restores, counts, backups, archives);
+    context.temporary().deleteLeftovers(context.clock());
+    local.serve(copier);
+    foundation.archiveReader().serve(context.shortTasks());
+    archives.serve(restores, this::vacuum);
+    restores.serve();
+    backups.serve();
   }
 
-  private ShardCapture newCaptures(ReplicaFilePinner pinner) {
-    var listener =
-        new ListenerCatchUp(
-            services.self(),
-            services.catalog(),
-            services.members(),
-            dependencies.catchUp(),
-            dependencies.otherReplicas(),
-            services.scheduler());
-    var selector =
-        new SnapshotSelector(
-            services.self(),
-            foundation.settings().config().get(StorageKeys.IS_LISTENER),
-            services.catalog(),
-            services.replicas(),
-            listener,
-            services.scheduler());
-    return new ShardCapture(services.catalog(), selector, listener, pinner, foundation.peers());
-  }
-
-  private LocalBackups.Dependencies backupDependencies() {
-    return new LocalBackups.Dependencies(
-        services.catalog(),
-        services.commands(),
-        foundation.peers(),
-        new BackupRepository(foundation.store(), foundation.temporary(), dependencies.memory()),
-        dependencies.clock(),
-        dependencies.ids(),
-        dependencies.shortTasks(),
-        dependencies.fileTasks(),
-        dependencies.longTasks());
-  }
-
-  private ArchiveContext archiveContext(LocalBackups bases) {
+  private ArchiveContext archiveContext(OperationFeed feed, StampedWriter stamped) {
     return new ArchiveContext(
-        services.self(),
-        services.catalog(),
-        services.commands(),
-        services.members(),
-        dependencies.feed(),
-        dependencies.stamped(),
+        context.self(),
+        context.catalog(),
+        context.commands(),
+        context.members(),
+        feed,
+        stamped,
         foundation.repository(),
-        bases,
-        foundation.peers(),
+        local,
+        context.peers(),
         foundation.settings().config().get(StorageKeys.ARCHIVE_INTERVAL),
-        dependencies.clock(),
-        services.scheduler(),
-        dependencies.ids(),
-        dependencies.shortTasks());
+        context.clock(),
+        context.scheduler(),
+        context.ids(),
+        context.shortTasks());
   }
 
   private RestoreSource reopen(RestoreEntry.Job job) {
@@ -231,33 +125,8 @@ public final class BackupAssembly {
     };
   }
 
-  /** Builds the feature, deletes the temporary files of a previous run, and serves its calls. */
-  public static BackupAssembly open(BackupFoundation foundation, Dependencies dependencies) {
-    var assembly = new BackupAssembly(foundation, dependencies);
-    foundation.temporary().deleteLeftovers(dependencies.clock());
-    assembly.serve();
-    return assembly;
-  }
-
-  private void serve() {
-    var tasks = dependencies.shortTasks();
-    local.serve(replicaFiles, copier);
-    foundation.archiveReader().serve(tasks);
-    archives.serve(restores, this::vacuum);
-    restores.serve(
-        foundation.peers().client(),
-        new LocalForkReplicas(
-            services,
-            replicaFiles,
-            dependencies.custody(),
-            dependencies.otherReplicas(),
-            dependencies.pointCopier(),
-            tasks));
-    backups.serve();
-  }
-
   private CompletionStage<Boolean> vacuum(ReplicaId id) {
-    return services
+    return context
         .replicas()
         .find(id)
         .map(replica -> replica.files().vacuum().thenApply(_ -> true))
@@ -271,14 +140,12 @@ public final class BackupAssembly {
   /** Starts running steps of restores, archiving, and the checks of the store and schedules. */
   public void start(IssueRegistry issues) {
     restores.start();
-    if (services.opensShards()) {
+    if (context.opensShards()) {
       archives.start();
       local.replaceLinks(issues);
     }
     var folder = Optional.of(copier).filter(_ -> foundation.settings().bucket().isEmpty());
-    var drainer =
-        new StoreDrainer(
-            services.catalog(), services.commands(), foundation.peers(), folder, local, archives);
+    var drainer = new StoreDrainer(context, folder, local, archives);
     repeat(Duration.ofSeconds(1), "hand over the backups", drainer::advance);
     var monitor = new LastBackupMonitor(backups.schedules(), local::exists);
     repeat(LastBackupMonitor.INTERVAL, "look for the schedules' backups", () -> check(monitor));
@@ -286,23 +153,23 @@ public final class BackupAssembly {
 
   /** One peer checks for all: the one with the lowest id. */
   private void check(LastBackupMonitor monitor) {
-    var lowest = foundation.peers().candidates().stream().min(ReplicaSet.BY_ID);
-    if (lowest.equals(Optional.of(services.self()))) {
+    var lowest = context.peers().candidates().stream().min(ReplicaSet.BY_ID);
+    if (lowest.equals(Optional.of(context.self()))) {
       monitor.check();
     }
   }
 
   private void repeat(Duration interval, String action, Runnable work) {
-    var scheduler = services.scheduler();
+    var scheduler = context.scheduler();
     var task =
         new RepeatedTask(
             scheduler::nanoTime,
-            dependencies.shortTasks(),
+            context.shortTasks(),
             interval,
             interval.multipliedBy(2),
             work,
             error -> LOG.warn("Cannot {} now: {}", action, error));
-    scheduler.repeat(interval, dependencies.shortTasks(), task::wake);
+    scheduler.repeat(interval, context.shortTasks(), task::wake);
   }
 
   /** Creates the job that drives restores. */
@@ -312,7 +179,8 @@ public final class BackupAssembly {
 
   /** Creates the runner of the backup schedules. A node has one. */
   public CollectionJob newScheduler() {
-    return new BackupScheduler(backups.schedules(), new ScheduledBackups(backups));
+    return new BackupScheduler(
+        backups.schedules(), new ScheduledBackups(context, backups, local, context.ids().get()));
   }
 
   /** Archives what is pending, for a limited time. */

@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup;
 
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.backup.archive.ArchiveCatalog;
 import io.sampo.cluster.backup.archive.ArchiveClaims;
 import io.sampo.cluster.backup.archive.ArchiveRepository;
 import io.sampo.cluster.backup.archive.ArchiverClient;
@@ -12,7 +11,9 @@ import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -38,7 +39,8 @@ public record BackupFoundation(
   /** Opens the store; {@code tasks} has a thread for each task, which may block. */
   public static BackupFoundation open(
       SnapshotSettings settings,
-      ArchiveCatalog archives,
+      Catalog catalog,
+      ClusterClock clock,
       MetadataCommandClient commands,
       PeerTasks peers,
       MemoryBudget memory,
@@ -64,8 +66,8 @@ public record BackupFoundation(
                     ? Long.MAX_VALUE
                     : settings.archiveRoom().applyAsLong(temporary.folder()));
     var archivers =
-        new RunningArchivers(archives, settings.config().get(StorageKeys.ARCHIVE_INTERVAL));
-    var client = new ArchiverClient(archives, archivers, commands, peers, tasks);
+        new RunningArchivers(catalog, clock, settings.config().get(StorageKeys.ARCHIVE_INTERVAL));
+    var client = new ArchiverClient(catalog, clock, archivers, commands, peers, tasks);
     return new BackupFoundation(
         settings,
         store,
@@ -73,7 +75,7 @@ public record BackupFoundation(
         peers,
         repository,
         client,
-        new ClusterArchiveReader(archives, repository, peers),
+        new ClusterArchiveReader(catalog, clock, repository, peers),
         commands.with(client));
   }
 

@@ -14,13 +14,13 @@ import io.sampo.cluster.api.backup.SnapshotsApi.Stored;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.validation.ValidationErrors;
+import io.sampo.cluster.backup.restore.CatalogRestoresApi;
 import io.sampo.cluster.backup.restore.PartialSnapshotSynchronizer;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
-import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.store.DownloadGuard;
@@ -30,20 +30,17 @@ import io.sampo.cluster.backup.store.SnapshotNames;
 import io.sampo.cluster.backup.store.SnapshotRecoveryUrlResolver;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.backup.task.FailureLog;
-import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
-import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.http.LenientUrlParser;
-import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.NamedInputStream;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.qdrant.QdrantStorageReader;
@@ -57,7 +54,6 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.HashSet;
@@ -66,7 +62,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -85,60 +80,45 @@ final class SnapshotService implements SnapshotsApi {
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  /**
-   * The collaborators of the snapshot service.
-   *
-   * @param counts metrics for running and finished snapshots
-   * @param shortTasks the executor for short tasks such as listing
-   * @param longTasks the executor for long tasks that copy whole snapshots
-   */
-  record Dependencies(
-      SnapshotSettings settings,
-      PeerId self,
-      Catalog catalog,
-      ClusterMembershipView members,
-      SnapshotStore store,
-      TemporaryFiles temporary,
-      SnapshotCreator creator,
-      ReplicaFilePinner pinner,
-      StagedSnapshots staged,
-      RestoreService restores,
-      SnapshotOperationCounters counts,
-      InstantSource clock,
-      Scheduler scheduler,
-      Executor shortTasks,
-      Executor longTasks) {}
-
-  private final Dependencies dependencies;
+  private final BackupContext context;
+  private final SnapshotSettings settings;
+  private final SnapshotCreator creator;
+  private final StagedSnapshots staged;
+  private final SnapshotOperationCounters counts;
   private final TemporaryFiles temporary;
   private final SnapshotStore store;
   private final SnapshotNames names;
   private final HttpSnapshotDownloader download;
   private final PartialSnapshotSynchronizer partial;
   private final BackupsApi backups;
-  private final RestoresApi restores;
+  private final RestoreService restores;
   private final ArchivesApi archives;
 
   /** Names reserved for snapshots that are being added to the store. */
   private final Set<String> claimed = new HashSet<>();
 
   SnapshotService(
-      Dependencies dependencies, BackupsApi backups, RestoresApi restores, ArchivesApi archives) {
-    this.dependencies = dependencies;
-    this.backups = backups;
+      BackupContext context,
+      SnapshotSettings settings,
+      SnapshotCreator creator,
+      StagedSnapshots staged,
+      RestoreService restores,
+      SnapshotOperationCounters counts,
+      BackupsApi backups,
+      ArchivesApi archives) {
+    this.context = context;
+    this.settings = settings;
+    this.creator = creator;
+    this.staged = staged;
     this.restores = restores;
+    this.counts = counts;
+    this.backups = backups;
     this.archives = archives;
-    temporary = dependencies.temporary();
-    store = dependencies.store();
-    names = new SnapshotNames(dependencies.self(), dependencies.settings().bucket().isPresent());
-    download = new HttpSnapshotDownloader(dependencies.settings().connector(), DOWNLOAD_TIMEOUT);
-    partial =
-        new PartialSnapshotSynchronizer(
-            dependencies.catalog(),
-            dependencies.pinner(),
-            download,
-            temporary::folder,
-            (shard, archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, own));
+    temporary = context.temporary();
+    store = context.store();
+    names = new SnapshotNames(context.self(), settings.bucket().isPresent());
+    download = new HttpSnapshotDownloader(settings.connector(), DOWNLOAD_TIMEOUT);
+    partial = new PartialSnapshotSynchronizer(context, download);
   }
 
   @Override
@@ -148,17 +128,17 @@ final class SnapshotService implements SnapshotsApi {
 
   @Override
   public RestoresApi restores() {
-    return restores;
+    return new CatalogRestoresApi(context);
   }
 
   @Override
   public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
-    return runShortTask(() -> directory(scope).list());
+    return context.async(() -> directory(scope).list());
   }
 
   @Override
   public CompletionStage<Download> file(SnapshotScope scope, String name) {
-    return runShortTask(() -> {
+    return context.async(() -> {
       var file = directory(scope).file(name);
       return new Download(
           name,
@@ -170,36 +150,35 @@ final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
-    return runShortTask(() -> {
+    return context.async(() -> {
       directory(scope).remove(name);
       return true;
     });
-  }
-
-  private <T> CompletionStage<T> runShortTask(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
   }
 
   /** Long tasks have no timeout, so none begins on a disk that is known to hang. */
   private <T> CompletionStage<T> runLongTask(String action, SnapshotScope scope, Supplier<T> work) {
     return FailureLog.watch(
         action + scope.named().map(name -> " of collection " + name).orElse(" of the storage"),
-        dependencies.members().hasHungDisk(dependencies.self())
-            ? RejectedException.failed(Rejection.ShardUnavailable.hungDisk(dependencies.self()))
-            : CompletableFuture.supplyAsync(work, dependencies.longTasks()));
+        context.members().hasHungDisk(context.self())
+            ? RejectedException.failed(Rejection.ShardUnavailable.hungDisk(context.self()))
+            : CompletableFuture.supplyAsync(work, context.longTasks()));
   }
 
   /** Finds the snapshots of a collection, also of a deleted one that still has some. */
   private SnapshotDirectory directory(SnapshotScope scope) {
-    var state = dependencies.catalog().state();
+    var state = context.state();
     if (scope.named().filter(name -> state.resolve(name).isEmpty() && isValid(name)).isPresent()) {
       var left = new SnapshotDirectory(store, SnapshotNames.folder(scope));
       if (!left.list().isEmpty()) {
         return left;
       }
     }
-    return new SnapshotDirectory(
-        store, SnapshotNames.folder(SnapshotCollectionResolver.known(state, scope)));
+    return new SnapshotDirectory(store, SnapshotNames.folder(known(scope)));
+  }
+
+  private SnapshotScope known(SnapshotScope scope) {
+    return SnapshotCollectionResolver.known(context.state(), scope);
   }
 
   /** Keeps a client's text from addressing another folder. */
@@ -220,8 +199,7 @@ final class SnapshotService implements SnapshotsApi {
         "create a snapshot",
         wanted,
         () -> {
-          var state = dependencies.catalog().state();
-          var scope = SnapshotCollectionResolver.known(state, wanted);
+          var scope = known(wanted);
           return temporaryDownload(scope, file -> Optional.of(written(scope, file).snapshot()))
               .orElseThrow();
         });
@@ -247,9 +225,7 @@ final class SnapshotService implements SnapshotsApi {
       DISK.delete(file);
       throw e;
     } finally {
-      dependencies
-          .scheduler()
-          .later(START_TIMEOUT, dependencies.shortTasks(), () -> DISK.delete(file));
+      context.scheduler().later(START_TIMEOUT, context.shortTasks(), () -> DISK.delete(file));
     }
   }
 
@@ -269,12 +245,7 @@ final class SnapshotService implements SnapshotsApi {
     return runLongTask(
         "create a partial snapshot",
         shard,
-        () -> {
-          var state = dependencies.catalog().state();
-          return temporaryDownload(
-              SnapshotCollectionResolver.known(state, shard),
-              file -> dependencies.creator().writePartial(shard, known, file));
-        });
+        () -> temporaryDownload(known(shard), file -> creator.writePartial(shard, known, file)));
   }
 
   @Override
@@ -283,23 +254,28 @@ final class SnapshotService implements SnapshotsApi {
     return runLongTask(
         "restore a partial snapshot",
         shard,
-        () -> partial.follow(shard, server, allowFetching(client), apiKey));
+        () ->
+            partial.follow(
+                shard,
+                server,
+                allowFetching(client),
+                apiKey,
+                (archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, () -> own)));
   }
 
   private SnapshotCreator.Created<SnapshotWriter.WrittenSnapshot> written(
       SnapshotScope scope, Path file) {
-    return counted(scope, () -> dependencies.creator().write(scope, file));
+    return counted(scope, () -> creator.write(scope, file));
   }
 
   private <T> T counted(SnapshotScope scope, Supplier<T> make) {
-    return scope.named().map(name -> dependencies.counts().creating(name, make)).orElseGet(make);
+    return scope.named().map(name -> counts.creating(name, make)).orElseGet(make);
   }
 
   private SnapshotEntry make(SnapshotScope scope, Path file) {
     var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
-    if (dependencies.settings().config().get(StorageKeys.SNAPSHOTS_STORAGE)
-        == StorageKeys.SnapshotStorage.LINKS) {
-      var unpacked = counted(scope, () -> dependencies.creator().link(scope, file));
+    if (settings.config().get(StorageKeys.SNAPSHOTS_STORAGE) == StorageKeys.SnapshotStorage.LINKS) {
+      var unpacked = counted(scope, () -> creator.link(scope, file));
       return named(shelf, scope, name -> shelf.add(unpacked.snapshot(), name))
           .omitting(unpacked.omitted());
     }
@@ -309,8 +285,7 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   private SnapshotEntry createNow(SnapshotScope wanted) {
-    var state = dependencies.catalog().state();
-    var scope = SnapshotCollectionResolver.known(state, wanted);
+    var scope = known(wanted);
     var file = temporary.next();
     try {
       var entry = make(scope, file);
@@ -326,12 +301,12 @@ final class SnapshotService implements SnapshotsApi {
       SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
     return switch (source) {
       case SnapshotSource.Upload(var write) ->
-          runShortTask(temporary::next)
+          context
+              .async(temporary::next)
               .thenCompose(file ->
                   write
                       .apply(file)
-                      .thenComposeAsync(
-                          _ -> restored(scope, file, recovery), dependencies.shortTasks())
+                      .thenComposeAsync(_ -> restored(scope, file, recovery), context.shortTasks())
                       .whenComplete((_, _) -> DISK.delete(file)));
       case SnapshotSource.StartupFile(var file) -> restored(scope, file, recovery);
       case SnapshotSource.Stored(var name) ->
@@ -354,7 +329,7 @@ final class SnapshotService implements SnapshotsApi {
         "restore a snapshot",
         scope,
         () -> {
-          RestorePlan.checkTarget(scope, dependencies.catalog().state());
+          RestorePlan.checkTarget(scope, context.state());
           work.run();
           return true;
         });
@@ -367,13 +342,10 @@ final class SnapshotService implements SnapshotsApi {
       var guard = allowFetching(client);
       restoreDownload(
           download.fetch(from, guard, recovery.apiKey(), temporary.folder()), scope, recovery);
-    } else if (SnapshotRecoveryUrlResolver.isInBucket(from, dependencies.settings().bucket())) {
+    } else if (SnapshotRecoveryUrlResolver.isInBucket(from, settings.bucket())) {
       restoreDownload(openInBucket(from), scope, recovery);
     } else {
-      restoreFile(
-          SnapshotRecoveryUrlResolver.file(from, dependencies.settings().folder()),
-          scope,
-          recovery);
+      restoreFile(SnapshotRecoveryUrlResolver.file(from, settings.folder()), scope, recovery);
     }
   }
 
@@ -406,22 +378,18 @@ final class SnapshotService implements SnapshotsApi {
       runRestore(
           scope,
           recovery,
-          () ->
-              dependencies
-                  .staged()
-                  .readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
+          () -> staged.readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
     } else {
       restore(scope, new NamedInputStream(file, UnpackedSnapshot.open(file)), recovery);
     }
   }
 
   private DownloadGuard allowFetching(InetAddress client) {
-    if (!dependencies.settings().config().get(ServiceKeys.ENABLE_SNAPSHOT_URL_RECOVERY)) {
-      throw new RejectedException(
-          new Rejection.Forbidden(
-              "Snapshots are not fetched by URL: service.enable_snapshot_url_recovery is off"));
+    if (!settings.config().get(ServiceKeys.ENABLE_SNAPSHOT_URL_RECOVERY)) {
+      throw RejectedException.forbidden(
+          "Snapshots are not fetched by URL: service.enable_snapshot_url_recovery is off");
     }
-    return new DownloadGuard(client, dependencies.settings().config().get(ServiceKeys.HTTP_PORT));
+    return new DownloadGuard(client, settings.config().get(ServiceKeys.HTTP_PORT));
   }
 
   /**
@@ -429,12 +397,10 @@ final class SnapshotService implements SnapshotsApi {
    * server has no credentials for other buckets.
    */
   private InputStream openInBucket(URI from) {
-    var name =
-        SnapshotRecoveryUrlResolver.inBucket(from, dependencies.settings().bucket().orElseThrow());
+    var name = SnapshotRecoveryUrlResolver.inBucket(from, settings.bucket().orElseThrow());
     if (store.find(name).isEmpty()) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "Snapshot file \"" + LenientUrlParser.redacted(from) + "\" does not exist"));
+      throw RejectedException.badRequest(
+          "Snapshot file \"" + LenientUrlParser.redacted(from) + "\" does not exist");
     }
     return download.guarded(from, store.read(name), temporary.folder(), () -> {});
   }
@@ -449,8 +415,7 @@ final class SnapshotService implements SnapshotsApi {
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
     try (archive) {
-      runRestore(
-          scope, recovery, () -> dependencies.staged().extract(scope, archive, recovery, own));
+      runRestore(scope, recovery, () -> staged.extract(scope, archive, recovery, own));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -460,18 +425,16 @@ final class SnapshotService implements SnapshotsApi {
   private void runRestore(
       SnapshotScope scope, RestoreOptions options, Supplier<RestoreSource> stage) {
     Runnable work = () -> restoreAndReport(scope, stage.get(), options);
-    scope
-        .named()
-        .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
+    scope.named().ifPresentOrElse(name -> counts.restoring(knownName(name), work), work);
   }
 
   /** Runs a restore, and tells its client of the shards that it has left out. */
   private void restoreAndReport(SnapshotScope scope, RestoreSource source, RestoreOptions options) {
-    var before = dependencies.catalog().state();
-    dependencies.restores().restore(source, options.warnings());
+    var before = context.state();
+    restores.restore(source, options.warnings());
     var warnings = options.warnings().andThen(LOG::warn);
-    for (var plan : source.plans()) {
-      var entry = dependencies.catalog().state().resolve(plan.collection());
+    for (var plan : source.outline().plans()) {
+      var entry = context.state().resolve(plan.collection());
       var missing = entry.flatMap(RestoreRules::describeMissing);
       if (missing.isPresent()) {
         options.missing().accept(RestoreRules.missing(entry.orElseThrow()));
@@ -487,12 +450,7 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   private String knownName(String nameOrAlias) {
-    return dependencies
-        .catalog()
-        .state()
-        .resolve(nameOrAlias)
-        .map(CollectionEntry::name)
-        .orElse(nameOrAlias);
+    return context.state().resolve(nameOrAlias).map(CollectionEntry::name).orElse(nameOrAlias);
   }
 
   private SnapshotEntry named(
@@ -522,6 +480,6 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   private LocalDateTime now() {
-    return LocalDateTime.ofInstant(dependencies.clock().instant(), ZoneOffset.UTC);
+    return LocalDateTime.ofInstant(context.clock().instant(), ZoneOffset.UTC);
   }
 }

@@ -3,9 +3,7 @@ package io.sampo.cluster.backup;
 import io.sampo.cluster.backup.archive.ArchiveService;
 import io.sampo.cluster.backup.incremental.LocalBackups;
 import io.sampo.cluster.backup.incremental.StoreCopier;
-import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.StoreHandover;
 import io.sampo.runtime.Futures;
@@ -27,9 +25,7 @@ import org.slf4j.LoggerFactory;
 /// 3. Pause the archivers, copy what they have added, and give that peer their claims.
 /// 4. Mark the handover as done. After a failure, store its cause and start again.
 record StoreDrainer(
-    Catalog catalog,
-    MetadataCommandClient commands,
-    PeerTasks peers,
+    BackupContext context,
     Optional<StoreCopier> folder,
     LocalBackups backups,
     ArchiveService archives) {
@@ -37,10 +33,10 @@ record StoreDrainer(
 
   /** Takes the steps that are due. Blocks. */
   void advance() {
-    var state = catalog.state();
-    var handover = StoreHandover.of(state, peers.self());
-    if (!BalancerState.isDraining(state, peers.self())) {
-      if (handover.isPresent() && peers.candidates().contains(peers.self())) {
+    var state = context.state();
+    var handover = StoreHandover.of(state, context.self());
+    if (!BalancerState.isDraining(state, context.self())) {
+      if (handover.isPresent() && context.peers().candidates().contains(context.self())) {
         backups.setRetired(false); // the drain was cancelled
         report(null);
       }
@@ -50,7 +46,7 @@ record StoreDrainer(
       if (handover.isEmpty() && filled().isPresent()) {
         report(StoreHandover.PENDING);
       } else if (handover.filter(StoreHandover::done).isEmpty()
-          && !state.hostingPeers().contains(peers.self().value())) {
+          && !state.hostingPeers().contains(context.self().value())) {
         backups.setRetired(true);
         filled().ifPresent(this::handOver);
         report(StoreHandover.DONE);
@@ -69,7 +65,7 @@ record StoreDrainer(
   }
 
   private void handOver(StoreCopier copier) {
-    var others = peers.candidates().stream().sorted(ReplicaSet.BY_ID).toList();
+    var others = context.peers().candidates().stream().sorted(ReplicaSet.BY_ID).toList();
     if (copier.isSharedWith(others)) {
       return;
     }
@@ -87,8 +83,8 @@ record StoreDrainer(
   }
 
   private void report(@Nullable StoreHandover handover) {
-    if (!StoreHandover.of(catalog.state(), peers.self()).equals(Optional.ofNullable(handover))) {
-      Futures.join(commands.execute(StoreHandover.set(peers.self(), handover), null));
+    if (!StoreHandover.of(context.state(), context.self()).equals(Optional.ofNullable(handover))) {
+      Futures.join(context.commands().execute(StoreHandover.set(context.self(), handover), null));
     }
   }
 }

@@ -129,7 +129,7 @@ public final class InferenceService implements InferenceApi {
             schema.check(Map.of(name, vector));
           } catch (RejectedException e) {
             throw e.rejection() instanceof Rejection.BadInput(var what)
-                ? Provider.badInput(
+                ? RejectedException.badInput(
                     "The output of model %s does not fit the vector `%s`: %s"
                         .formatted(input.model(), name, what))
                 : e;

@@ -2,7 +2,6 @@ package io.sampo.cluster.inference;
 
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -58,7 +57,7 @@ final class ModelRegistry {
     }
     var provider = found.get();
     if (provider.isReranker(model)) {
-      throw Provider.badInput(
+      throw RejectedException.badInput(
           "Model "
               + model
               + " reranks and returns no vector; use it as the whole query, with a prefetch");
@@ -79,7 +78,7 @@ final class ModelRegistry {
     }
     var listing = providers.stream().filter(provider -> provider.lists(model)).toList();
     if (listing.size() > 1) {
-      throw Provider.badInput(
+      throw RejectedException.badInput(
           "Several providers have the model " + model + "; name it as PROVIDER/MODEL");
     }
     return listing.stream().findFirst();
@@ -88,13 +87,12 @@ final class ModelRegistry {
   private RejectedException unknown(String model) {
     if (providers.isEmpty()) {
       // Starts with Qdrant's error.
-      return new RejectedException(
-          new Rejection.Internal(
-              "InferenceService URL not configured - please provide valid address in config. To use"
-                  + " a model other than qdrant/bm25, set inference.providers.NAME.url to an"
-                  + " OpenAI-compatible server, such as"
-                  + " SAMPO__INFERENCE__PROVIDERS__OLLAMA__URL=http://localhost:11434/v1, restart,"
-                  + " and name the model as NAME/MODEL"));
+      return RejectedException.internal(
+          "InferenceService URL not configured - please provide valid address in config. To use"
+              + " a model other than qdrant/bm25, set inference.providers.NAME.url to an"
+              + " OpenAI-compatible server, such as"
+              + " SAMPO__INFERENCE__PROVIDERS__OLLAMA__URL=http://localhost:11434/v1, restart,"
+              + " and name the model as NAME/MODEL");
     }
     var known =
         names(settings ->
@@ -104,7 +102,7 @@ final class ModelRegistry {
                         : settings.embeddingModels().stream(),
                     settings.rerankModels().stream())
                 .toList());
-    return Provider.badInput(
+    return RejectedException.badInput(
         "Unknown model `" + model + "`; this server has qdrant/bm25, " + String.join(", ", known));
   }
 }

@@ -5,6 +5,7 @@ import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import java.net.URI;
 import java.util.Arrays;
@@ -75,13 +76,14 @@ final class OpenAiProvider extends Provider {
     input.requireText();
     for (var option : input.options().keySet()) {
       if (isReserved(option)) {
-        throw badInput("The option `" + option + "` of model " + input.model() + " is reserved");
+        throw RejectedException.badInput(
+            "The option `" + option + "` of model " + input.model() + " is reserved");
       }
     }
     key(input, context);
     var size = input.options().get(MRL);
     if (size != null && !(size instanceof Long dimensions && dimensions > 0)) {
-      throw badInput("The option `mrl` must be a positive integer");
+      throw RejectedException.badInput("The option `mrl` must be a positive integer");
     }
     return input.withoutOptions(MRL::equals);
   }
@@ -110,7 +112,7 @@ final class OpenAiProvider extends Provider {
       return vector;
     }
     if (size > values.length) {
-      throw badInput(
+      throw RejectedException.badInput(
           "The option `mrl` is %d, but model %s has %d dimensions"
               .formatted(size, input.model(), values.length));
     }

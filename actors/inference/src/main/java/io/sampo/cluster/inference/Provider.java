@@ -6,10 +6,10 @@ import io.sampo.runtime.http.HttpConnector;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +37,17 @@ abstract class Provider {
     metrics = dependencies.metrics().register(settings.name());
     client = new ProviderClient(settings, server, connector, metrics, dependencies);
     long maxBytes = dependencies.budgetBytes() / BUDGET_SHARES;
-    updates =
-        new CallQueue(
-            server, settings.limits(), maxBytes, dependencies.threads(), dependencies.scheduler());
-    queries =
-        new CallQueue(
-            server, settings.limits(), maxBytes, dependencies.threads(), dependencies.scheduler());
-    reranks =
-        new CallQueue(
-            server, settings.limits(), maxBytes, dependencies.threads(), dependencies.scheduler());
+    Supplier<CallQueue> queue =
+        () ->
+            new CallQueue(
+                server,
+                settings.limits(),
+                maxBytes,
+                dependencies.threads(),
+                dependencies.scheduler());
+    updates = queue.get();
+    queries = queue.get();
+    reranks = queue.get();
   }
 
   /**
@@ -62,7 +64,9 @@ abstract class Provider {
   abstract List<VectorValue> embed(List<InferenceInput> batch, Use use, InferenceContext context);
 
   /** Returns the vector for an input, given that of its prepared form. */
-  abstract VectorValue finish(InferenceInput input, VectorValue vector);
+  VectorValue finish(InferenceInput input, VectorValue vector) {
+    return vector;
+  }
 
   final CallQueue queue(Use use) {
     return use == Use.POINT ? updates : queries;
@@ -89,10 +93,6 @@ abstract class Provider {
     if (value instanceof String key && ProviderSettings.isValidKey(key)) {
       return key;
     }
-    throw badInput(name + " must be a string of visible ASCII characters");
-  }
-
-  static RejectedException badInput(String what) {
-    return new RejectedException(new Rejection.BadInput(what));
+    throw RejectedException.badInput(name + " must be a string of visible ASCII characters");
   }
 }

@@ -88,12 +88,12 @@ final class ProviderClient {
       outcome = Outcome.OK;
       return result;
     } catch (JsonProcessingException _) {
-      throw internal("sent an invalid response: it is not JSON");
+      throw unavailable("sent an invalid response: it is not JSON");
     } catch (InvalidResponseException e) {
-      throw internal("sent an invalid response: " + e.getMessage());
+      throw unavailable("sent an invalid response: " + e.getMessage());
     } catch (IOException e) {
       outcome = Thread.currentThread().isInterrupted() ? Outcome.CANCELLED : outcome;
-      throw internal("did not respond: " + sanitize(e.toString(), request));
+      throw unavailable("did not respond: " + sanitize(e.toString(), request));
     } catch (RejectedException e) {
       outcome = e.rejection() instanceof Rejection.RateLimited ? Outcome.RATE_LIMITED : outcome;
       throw e;
@@ -197,7 +197,7 @@ final class ProviderClient {
         safe.replaceAll("[\\p{Cc}\\s]+", " ").strip(), MAX_ERROR_SHOWN_BYTES);
   }
 
-  private RejectedException internal(String what) {
-    return new RejectedException(new Rejection.Unavailable(server + " " + what));
+  private RejectedException unavailable(String what) {
+    return RejectedException.unavailable(server + " " + what);
   }
 }

@@ -53,7 +53,8 @@ record ProviderError(int status, JsonNode body, Duration delay) {
   RejectedException translate(String server, UnaryOperator<String> sanitizer) {
     if (rejectsCredentials()) {
       // Such a response often quotes a part of the key.
-      return unavailable(server + " rejected the credentials with status " + status);
+      return RejectedException.unavailable(
+          server + " rejected the credentials with status " + status);
     }
     var detail = sanitizer.apply(message());
     var text =
@@ -67,8 +68,10 @@ record ProviderError(int status, JsonNode body, Duration delay) {
       case TOO_MANY_REQUESTS -> translateLimit(text);
       // llama.cpp reports a text beyond its physical batch size as a fault of its own.
       case 500 ->
-          message().contains("too large to process") ? rejectInput(text) : unavailable(text);
-      default -> unavailable(text);
+          message().contains("too large to process")
+              ? rejectInput(text)
+              : RejectedException.unavailable(text);
+      default -> RejectedException.unavailable(text);
     };
   }
 
@@ -76,7 +79,7 @@ record ProviderError(int status, JsonNode body, Duration delay) {
   private RejectedException translateLimit(String text) {
     if (Stream.of("/error/code", "/error/type")
         .anyMatch(field -> body.at(field).asText().equals("insufficient_quota"))) {
-      return unavailable(text);
+      return RejectedException.unavailable(text);
     }
     // The call alone exceeds the allowance of a minute.
     return message().startsWith("Request too large")
@@ -103,9 +106,5 @@ record ProviderError(int status, JsonNode body, Duration delay) {
 
   private static RejectedException rejectInput(String text) {
     return new InputRejectedException("Inference failed: " + text);
-  }
-
-  private static RejectedException unavailable(String text) {
-    return new RejectedException(new Rejection.Unavailable(text));
   }
 }

@@ -81,9 +81,4 @@ final class QdrantProvider extends Provider {
         .forEachEntry((model, usage) -> recordTokens(model, usage.path("tokens"), context));
     return Responses.list(response, "embeddings", inputs).stream().map(Responses::vector).toList();
   }
-
-  @Override
-  VectorValue finish(InferenceInput input, VectorValue vector) {
-    return vector;
-  }
 }

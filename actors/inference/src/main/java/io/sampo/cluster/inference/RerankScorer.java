@@ -56,7 +56,7 @@ final class RerankScorer implements TextScorer {
                 name instanceof String path ? JsonPath.parse(path).stream() : Stream.empty())
             .toList();
     if (paths.isEmpty() || paths.size() < names.size() || paths.size() > MAX_FIELDS) {
-      throw Provider.badInput(
+      throw RejectedException.badInput(
           "Reranking with %s needs the option `field`: the path of the payload field with the text, or a list of up to %s"
               .formatted(input.model(), MAX_FIELDS));
     }
@@ -73,7 +73,8 @@ final class RerankScorer implements TextScorer {
             .toList();
     if (!texts.isEmpty() && missing.isEmpty() && scores.isEmpty()) {
       return CompletableFuture.failedStage(
-          Provider.badInput("Cannot rerank: no candidate has text in the field `" + field + "`"));
+          RejectedException.badInput(
+              "Cannot rerank: no candidate has text in the field `" + field + "`"));
     }
     var calls = new Batches<String>(Optional::of, this::fetch).split(missing, provider.batchSize());
     return provider

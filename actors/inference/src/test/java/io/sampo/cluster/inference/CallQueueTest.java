@@ -80,7 +80,7 @@ class CallQueueTest {
             List.of(
                 call(this::block),
                 call(() -> {
-                  throw Provider.badInput("broken");
+                  throw RejectedException.badInput("broken");
                 })),
             Duration.ofHours(1),
             () -> false,
@@ -153,7 +153,7 @@ class CallQueueTest {
         run(
             InferenceContext.anonymous(),
             () -> {
-              throw Provider.badInput("broken");
+              throw RejectedException.badInput("broken");
             },
             later::incrementAndGet);
 

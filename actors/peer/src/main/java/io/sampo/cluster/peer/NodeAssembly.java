@@ -16,8 +16,7 @@ import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.backup.BackupAssembly;
 import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
-import io.sampo.cluster.backup.archive.ArchiveCatalog;
-import io.sampo.cluster.backup.restore.RestoreService;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -116,7 +115,8 @@ final class NodeAssembly {
     var foundation =
         BackupFoundation.open(
             settings.snapshots(),
-            new ArchiveCatalog(catalog, services.peers(), clock),
+            catalog,
+            clock,
             services.commands(),
             new PeerTasks(calls, services.peers(), settings.scheduler()),
             settings.memory(),
@@ -160,14 +160,13 @@ final class NodeAssembly {
     var counts = new SnapshotOperationCounters();
     telemetry =
         new CollectionTelemetryCollector(
-            new CollectionTelemetryCollector.Dependencies(
-                self,
-                catalog,
-                data.registry(),
-                services.calls(),
-                openings,
-                counts,
-                executors.management()));
+            self,
+            catalog,
+            data.registry(),
+            services.calls(),
+            openings,
+            counts,
+            executors.management());
     positions =
         new ReplicaLagTracker(
             self, catalog::state, data.registry(), calls, this::now, executors.management());
@@ -255,37 +254,33 @@ final class NodeAssembly {
   }
 
   private BackupAssembly newBackups(BackupFoundation foundation, SnapshotOperationCounters counts) {
-    return BackupAssembly.open(
-        foundation,
-        new BackupAssembly.Dependencies(
-            new RestoreService.Dependencies(
-                self,
-                catalog,
-                commands,
-                services.peers(),
-                data.registry(),
-                apis.collections(),
-                apis.restoration(),
-                incarnations,
-                data.scratchEngines(),
-                settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
-                settings.scheduler(),
-                executors.restores()),
-            data.files(),
-            data.custody(),
-            services.files(),
+    var context =
+        new BackupContext(
+            foundation.peers(),
+            catalog,
+            commands,
+            foundation.store(),
+            foundation.temporary(),
+            apis.collections(),
+            data.registry(),
             services.client(self, executors.gathers()),
+            data.files(),
+            services.files(),
+            data.custody(),
+            incarnations,
             data.replication().catchUp(),
             data.replication().pointCopy(),
-            feed,
-            apis.stamped(),
+            apis.restoration(),
+            data.scratchEngines(),
+            settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
             settings.memory(),
-            counts,
             clock,
             settings.uuids(),
             executors.gathers(),
             executors.backups(),
-            executors.copies()));
+            executors.copies(),
+            executors.restores());
+    return new BackupAssembly(foundation, context, feed, apis.stamped(), counts);
   }
 
   private NodeHealthProbe newHealth(SnapshotsApi snapshots) {

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.incarnation.RestoreIncarnation;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import java.util.Map;
 import java.util.Set;
@@ -54,7 +55,7 @@ record AbsentReplicas(Site site, UUID collection) {
       var carriedOver = entry.epochsOf(shard).inherited();
       if (findAbsent(entry, shard)
           .anyMatch(peer -> !renewed.contains(shard) || carriedOver.containsKey(peer.value()))) {
-        throw StandbyErrors.unavailable(
+        throw RejectedException.shardUnavailable(
             "a replica of shard %s of collection `%s` has just failed"
                 .formatted(shard, entry.name()));
       }

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.standby.remote.Definition;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
@@ -30,7 +31,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         || !isSame(
             NewVector.of(source.params()).get(VectorsConfig.UNNAMED),
             NewVector.of(entry.config().params()).get(VectorsConfig.UNNAMED))) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           "Collection `%s` has another sharding method or unnamed vector than the remote's. Delete it instead"
               .formatted(entry.name()));
     }
@@ -48,7 +49,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         .map(ShardKeyEntry::key)
         .filter(key -> !wanted.contains(key))
         .forEach(key -> commands.add(new CatalogCommand.DropShardKey(entry.name(), key)));
-    commit(commands);
+    site.commitInTerm(collection, term, commands);
     if (!commands.isEmpty()) {
       // Wait for the other peers, because the next merge may use a new vector, which a peer rejects
       // until its catalog has it.
@@ -60,7 +61,9 @@ record DefinitionMirror(Site site, UUID collection, long term) {
   /** Deletes the points of shard keys that the source has deleted, and perhaps created again. */
   void emptyKeys(List<ShardKey> keys, Definition source) {
     var entry = site.entry(collection);
-    commit(
+    site.commitInTerm(
+        collection,
+        term,
         keys.stream()
             .filter(key -> entry.key(key).isPresent())
             .<CatalogCommand>map(key -> new CatalogCommand.DropShardKey(entry.name(), key))
@@ -107,12 +110,6 @@ record DefinitionMirror(Site site, UUID collection, long term) {
                     null,
                     command -> site.inTerm(collection, term, List.of(command))));
       }
-    }
-  }
-
-  private void commit(List<CatalogCommand> commands) {
-    for (var part : CommandSizes.split(commands)) {
-      StandbyWaits.await(site.metadata().execute(site.inTerm(collection, term, part), null));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.storage.model.RejectedException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -38,7 +39,7 @@ public record Difference(Kind kind, String name, String description, @Nullable S
   static void checkSwitchover(List<Difference> differences) {
     var visible = differences.stream().filter(one -> one.kind() != Kind.REPLICAS).toList();
     if (!visible.isEmpty()) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           visible.stream()
               .limit(MAX_SUMMARIZED)
               .map(one -> one.description() + (one.remedy() == null ? "" : ". " + one.remedy()))

@@ -285,8 +285,7 @@ final class Follower implements Runnable {
   }
 
   private void commit(CatalogCommand command) {
-    StandbyWaits.await(
-        site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
+    site.commitInTerm(collection, term, List.of(command));
   }
 
   /**
@@ -409,7 +408,8 @@ final class Follower implements Runnable {
     var role =
         site.newRole(
             site.link()
-                .orElseThrow(() -> StandbyErrors.unavailable("this cluster has been promoted")),
+                .orElseThrow(
+                    () -> RejectedException.shardUnavailable("this cluster has been promoted")),
             sourceId,
             StandbyRole.State.DIVERGED);
     // The lost writes may be older than this cluster's last promotion, so an export must not begin

@@ -233,9 +233,7 @@ final class LinkDriver implements ClaimedJob.Worker {
   private boolean isNewOrFollowed(Listing.Item source) {
     var entry = site.state().collections().get(source.name());
     return entry == null
-        || StandbyRules.role(site.state(), entry.uuid())
-            .filter(role -> role.source().equals(source.id()))
-            .isPresent();
+        || site.role(entry.uuid()).filter(role -> role.source().equals(source.id())).isPresent();
   }
 
   private Optional<Obstacle> requestRetention(Listing.Item source) {
@@ -252,11 +250,11 @@ final class LinkDriver implements ClaimedJob.Worker {
   }
 
   private boolean isCurrent(UUID collection, Divergence divergence) {
-    return StandbyRules.role(site.state(), collection).equals(Optional.of(divergence.role()));
+    return site.role(collection).equals(Optional.of(divergence.role()));
   }
 
   private void findUnsent(CollectionEntry entry, Listing.Item source) {
-    var role = StandbyRules.role(site.state(), entry.uuid()).orElse(null);
+    var role = site.role(entry.uuid()).orElse(null);
     if (role == null
         || role.state() != StandbyRole.State.DIVERGED
         || diverged.containsKey(entry.uuid())) {

@@ -55,16 +55,11 @@ final class LinkRunner {
   }
 
   LinkStatus status() {
-    var running = job.find(LINK);
-    var state = site.state();
-    var observed =
-        running
-            .filter(driver -> driver.drives(StandbyKey.LINK.get(state)))
+    return site.report(
+        job.find(LINK)
+            .filter(driver -> driver.drives(site.link()))
             .map(LinkDriver::observed)
-            .orElseGet(() -> StatusReporter.Observed.nothing(site.self().value(), error));
-    return new StatusReporter(
-            state, observed, site.membership().known().size(), site.clock().millis())
-        .report();
+            .orElseGet(() -> StatusReporter.Observed.nothing(site.self().value(), error)));
   }
 
   private void reconcile() {

@@ -8,6 +8,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardKey;
@@ -157,23 +158,21 @@ record PointComparison(Site site, Remote remote, Follower follower) {
    * logging an operation.
    */
   private void awaitFollower() {
-    long startNanos = site.scheduler().nanoTime();
     var head = FeedCursor.decode(remote.call(new SourceRequest.Open(follower.sourceId())).cursor());
-    while (true) {
-      var cursor = FeedCursor.decode(known().cursor());
-      if (cursor.index() >= head.index() && cursor.covers(head)) {
-        return;
-      }
-      if (site.elapsedSince(startNanos).compareTo(FOLLOWER_TIMEOUT) > 0) {
-        throw StandbyErrors.unavailable("the standby is behind its source");
-      }
-      StandbyWaits.pause(site.scheduler(), POLL);
+    if (!site.scheduler().pollUntil(FOLLOWER_TIMEOUT, POLL, () -> hasReached(head))) {
+      throw RejectedException.shardUnavailable("the standby is behind its source");
     }
+  }
+
+  private boolean hasReached(FeedCursor head) {
+    var cursor = FeedCursor.decode(known().cursor());
+    return cursor.index() >= head.index() && cursor.covers(head);
   }
 
   private SourceRequest.Known known() {
     return follower
         .received()
-        .orElseThrow(() -> StandbyErrors.unavailable("the collection is not following its source"));
+        .orElseThrow(
+            () -> RejectedException.shardUnavailable("the collection is not following its source"));
   }
 }

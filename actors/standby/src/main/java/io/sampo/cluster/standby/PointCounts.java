@@ -2,7 +2,6 @@ package io.sampo.cluster.standby;
 
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
-import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
 import java.util.Optional;
@@ -23,7 +22,7 @@ record PointCounts(String collection, long own, long source) {
 
   /** Returns the counts if both are known and differ. Blocks. */
   static Optional<PointCounts> ifUnequal(Site site, Remote remote, UUID collection) {
-    return StandbyRules.role(site.state(), collection)
+    return site.role(collection)
         .map(role ->
             new PointCounts(
                 site.entry(collection).name(),

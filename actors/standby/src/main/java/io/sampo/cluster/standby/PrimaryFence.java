@@ -50,13 +50,14 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
       LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
     }
     var link =
-        site.link().orElseThrow(() -> StandbyErrors.unavailable("the switchover has just ended"));
+        site.link()
+            .orElseThrow(() -> RejectedException.shardUnavailable("the switchover has just ended"));
     if (link.fence() == null) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           "this cluster is itself a standby, of `%s`".formatted(link.remote()));
     }
     if (!link.fence().switchover().equals(request.switchover())) {
-      throw StandbyErrors.unavailable("an earlier switchover has not ended here yet");
+      throw RejectedException.shardUnavailable("an earlier switchover has not ended here yet");
     }
     var commands = new ArrayList<CatalogCommand>();
     request
@@ -82,7 +83,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     for (var remote : remotes.entrySet()) {
       Listing listing;
       try {
-        listing = remote.getValue().call(new SourceRequest.ListCollections(-1));
+        listing = remote.getValue().list();
       } catch (RejectedException e) {
         errors.append(". ").append(StandbyErrors.describe(e));
         continue;
@@ -97,7 +98,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
             new StandbyLink.Fence(request.switchover(), request.link(), listing.index()));
       }
     }
-    throw StandbyErrors.rejected(
+    throw RejectedException.badRequest(
         "the primary cannot follow the standby, because none of the `remotes` in its configuration reaches it"
             + errors);
   }

@@ -7,6 +7,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ReplicaClient.ReplicaVersion;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.UUID;
@@ -37,7 +38,7 @@ record ReplicaVersions(Site site) {
                     .replicas()
                     .find(id)
                     .orElseThrow(() ->
-                        StandbyErrors.unavailable(
+                        RejectedException.shardUnavailable(
                             "the replica of shard " + id.shard() + " is not open"))
                     .log())
             : verifier.client().fence(peer, id, site.state().index(), LEVEL_TIMEOUT));
@@ -71,22 +72,24 @@ record ReplicaVersions(Site site) {
    */
   void checkSettled(CollectionEntry entry) {
     if (entry.resharding() != null || entry.movesPoints() || entry.runningRestore().isPresent()) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           "collection `%s` is being resharded or restored".formatted(entry.name()));
     }
-    entry
-        .shards()
-        .forEach((shard, replicas) ->
-            replicas.forEach((peer, state) -> {
-              if (state != ReplicaState.LISTENER
-                  && !(state == ReplicaState.ACTIVE
-                      && site.membership().allows(PeerUse.WORK, new PeerId(peer)))) {
-                throw StandbyErrors.rejected(
-                    ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
-                            + " others lack. Let it recover, or drop it")
-                        .formatted(shard, entry.name(), peer));
-              }
-            }));
+    for (var shard : entry.shardIds()) {
+      entry
+          .replicas(shard)
+          .forEach((peer, state) -> {
+            boolean isActive =
+                state == ReplicaState.ACTIVE
+                    && site.membership().allows(PeerUse.WORK, new PeerId(peer));
+            if (!isActive && state != ReplicaState.LISTENER) {
+              throw RejectedException.badRequest(
+                  ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
+                          + " others lack. Let it recover, or drop it")
+                      .formatted(shard, entry.name(), peer));
+            }
+          });
+    }
   }
 
   private long awaitLevel(CollectionEntry entry, ShardId shard) {
@@ -98,7 +101,7 @@ record ReplicaVersions(Site site) {
             .filter(peer -> site.membership().allows(PeerUse.CALL, peer))
             .toList();
     if (peers.isEmpty() && entry.hasActive(shard)) {
-      throw StandbyErrors.unavailable(
+      throw RejectedException.shardUnavailable(
           "shard %s of collection `%s` has no live replica".formatted(shard, entry.name()));
     }
     var versions = peers.stream().map(peer -> of(id, peer)).toList();
@@ -112,7 +115,7 @@ record ReplicaVersions(Site site) {
           !version.versionVector().covers(all);
           version = of(id, peers.get(i))) {
         if (site.elapsedSince(startNanos).compareTo(LEVEL_TIMEOUT) > 0) {
-          throw StandbyErrors.unavailable(
+          throw RejectedException.shardUnavailable(
               "the replicas of shard %s of collection `%s` differ".formatted(shard, entry.name()));
         }
         StandbyWaits.pause(site.scheduler(), POLL);

@@ -4,7 +4,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.control.catalog.StandbyKey;
-import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
@@ -14,6 +13,7 @@ import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.storage.model.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     }
     var commands = new ArrayList<CatalogCommand>();
     for (var entry : site.state().collections().values()) {
-      StandbyRules.role(site.state(), entry.uuid())
+      site.role(entry.uuid())
           .filter(role -> role.state() == State.FENCED)
           .ifPresent(role ->
               commands.addAll(
@@ -78,7 +78,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     var sources = listing.collections().stream().map(Listing.Item::id).collect(Collectors.toSet());
     var followed = FollowedNames.of(site.state(), link);
     for (var entry : site.state().collections().values()) {
-      StandbyRules.role(site.state(), entry.uuid())
+      site.role(entry.uuid())
           .filter(role -> !(sources.contains(role.source()) && link.covers(entry.name())))
           .ifPresent(role -> stop(entry, role, followed.includes(entry.name())));
     }
@@ -110,7 +110,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       create(source);
       return true;
     }
-    var role = StandbyRules.role(site.state(), entry.uuid()).orElse(null);
+    var role = site.role(entry.uuid()).orElse(null);
     if (role != null && role.source().equals(source.id())) {
       if (role.state() == State.STOPPED) {
         site.commit(link, setRole(entry, source.id(), State.FOLLOWING));
@@ -161,18 +161,18 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
   void overwrite(CollectionEntry entry) {
     var source = listing.byName().get(entry.name());
     if (source != null && entry.uuid().equals(source.follows())) {
-      throw StandbyErrors.unavailable(
+      throw RejectedException.shardUnavailable(
           "remote `%s` has not ended a switchover yet, or follows this cluster"
               .formatted(link.remote()));
     }
     if (source == null || !link.covers(entry.name())) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           "Remote `%s` has no collection `%s` that this cluster follows"
               .formatted(link.remote(), entry.name()));
     }
     DefinitionMirror.checkCompatible(
         entry, remote.call(new SourceRequest.Describe(source.id())).config());
-    var role = StandbyRules.role(site.state(), entry.uuid());
+    var role = site.role(entry.uuid());
     var versions = new ReplicaVersions(site);
     if (role.isEmpty()) {
       versions.checkSettled(entry);

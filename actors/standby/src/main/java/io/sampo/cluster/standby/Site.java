@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -19,7 +20,6 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.CommitVerifier;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -62,15 +62,23 @@ public record Site(
     return StandbyKey.LINK.get(state());
   }
 
+  Optional<StandbyRole> role(UUID collection) {
+    return StandbyRules.role(state(), collection);
+  }
+
   CollectionEntry entry(UUID collection) {
     return state()
         .collection(collection)
-        .orElseThrow(
-            () -> new RejectedException(new Rejection.NotFound("The collection was deleted")));
+        .orElseThrow(() -> RejectedException.notFound("The collection was deleted"));
   }
 
   SiteComparison compare(StandbyLink link, Listing listing) {
     return new SiteComparison(state(), link, listing, membership.known().size());
+  }
+
+  LinkStatus report(StatusReporter.Observed observed) {
+    return new StatusReporter(state(), observed, membership.known().size(), clock.millis())
+        .report();
   }
 
   /**
@@ -94,7 +102,7 @@ public record Site(
   void checkDisks() {
     var hung = membership.voters().stream().filter(membership::hasHungDisk).findFirst();
     if (hung.isPresent() && !membership.hasHealthyMajority()) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           "The disk of peer %s hangs, so its cluster cannot change its role".formatted(hung.get()));
     }
   }
@@ -115,6 +123,13 @@ public record Site(
   /** Wraps a follower's commands, so that the coordinator rejects them once its term has ended. */
   CatalogCommand inTerm(UUID collection, long term, List<CatalogCommand> commands) {
     return new CatalogCommand.ChangeStandby(link().orElse(null), collection, term, commands);
+  }
+
+  /** Commits a follower's commands, in as few changes as their size allows. */
+  void commitInTerm(UUID collection, long term, List<CatalogCommand> commands) {
+    for (var part : CommandSizes.split(commands)) {
+      StandbyWaits.await(metadata.execute(inTerm(collection, term, part), null));
+    }
   }
 
   /** Waits, for a limited time, until the live peers have this peer's metadata. */

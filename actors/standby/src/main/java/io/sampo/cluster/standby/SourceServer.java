@@ -17,6 +17,7 @@ import io.sampo.cluster.standby.remote.SourceRequest;
 import io.sampo.cluster.standby.remote.SourceResponse;
 import io.sampo.shard.model.Origin;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.operation.OperationCodec;
@@ -34,7 +35,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Responds to the requests of standby clusters. It keeps no state about them: each request carries
 /// what its standby has, so any peer can serve it, and it can be repeated. Methods block.
@@ -108,7 +108,8 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
     // it marks as incomplete. It refuses all other requests, because its catalog and its replicas
     // may be outdated.
     if (!isCurrent() && !(request instanceof SourceRequest.Read)) {
-      throw StandbyErrors.unavailable("this peer does not reach a majority of its cluster");
+      throw RejectedException.shardUnavailable(
+          "this peer does not reach a majority of its cluster");
     }
     return switch (request) {
       case SourceRequest.ListCollections(var known) -> Listing.of(site.state(), known);
@@ -137,12 +138,10 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   private Definition readDefinition(UUID collection) {
     long index = site.state().index();
     var entry = site.entry(collection);
-    RestoreRules.unfinished(entry)
-        .ifPresent(_ -> {
-          throw StandbyErrors.unavailable(
-              "collection `%s` is being restored, or its restore has failed"
-                  .formatted(entry.name()));
-        });
+    if (RestoreRules.unfinished(entry).isPresent()) {
+      throw RejectedException.shardUnavailable(
+          "collection `%s` is being restored, or its restore has failed".formatted(entry.name()));
+    }
     return Definition.of(index, entry);
   }
 
@@ -270,7 +269,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   private StoredPoints openPoints(SourceRequest.Known known, Reservation memory) {
     var cursor = FeedCursor.decode(known.cursor());
     if (!barrier.await(known.index())) {
-      throw StandbyErrors.unavailable(Gap.LOST_METADATA);
+      throw RejectedException.shardUnavailable(Gap.LOST_METADATA);
     }
     checkDefinition(cursor.collection(), known);
     memory.grow(HEAP_PER_BYTE * StoredPoints.PAGE_BYTES);
@@ -279,7 +278,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
 
   private void checkDefinition(UUID collection, SourceRequest.Known known) {
     if (!readDefinition(collection).fingerprint().equals(known.definition())) {
-      throw StandbyErrors.unavailable("the collection's definition has just changed");
+      throw RejectedException.shardUnavailable("the collection's definition has just changed");
     }
   }
 
@@ -343,14 +342,12 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
     if (entry.config().settings().changeRetention().isPresent()) {
       return true;
     }
-    if (StandbyRules.role(site.state(), entry.uuid()).isPresent()) {
-      throw StandbyErrors.rejected(
+    if (site.role(entry.uuid()).isPresent()) {
+      throw RejectedException.badRequest(
           "collection `%s` is itself a read-only copy; set sampo_changes on its primary"
               .formatted(entry.name()));
     }
-    var metadata = new HashMap<String, @Nullable Object>();
-    metadata.put(CollectionSetting.CHANGES.key(), DEFAULT_CHANGES);
-    var diff = CollectionDiff.ofMetadata(metadata);
+    var diff = CollectionDiff.ofMetadata(Map.of(CollectionSetting.CHANGES.key(), DEFAULT_CHANGES));
     site.commit(site.link().orElse(null), new CatalogCommand.UpdateCollection(entry.name(), diff));
     site.awaitPropagation();
     return true;

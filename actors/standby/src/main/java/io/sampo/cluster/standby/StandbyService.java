@@ -4,7 +4,6 @@ import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.StandbyKey;
-import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
@@ -112,22 +111,19 @@ public final class StandbyService implements StandbyApi {
     } catch (RejectedException e) {
       LOG.debug("The leader has not reported its followers: {}", e.getMessage());
     }
-    var observed =
+    return site.report(
         StatusReporter.Observed.nothing(
-            null, "The cluster has no leader that responds, so no peer follows the remote");
-    return new StatusReporter(
-            site.state(), observed, site.membership().known().size(), site.clock().millis())
-        .report();
+            null, "The cluster has no leader that responds, so no peer follows the remote"));
   }
 
   @Override
   public CompletionStage<Boolean> follow(String name, List<String> collections) {
     return run(() -> {
       if (collections.size() > MAX_SELECTED) {
-        throw StandbyErrors.rejected(
+        throw RejectedException.badRequest(
             "At most %d collections can be named; name none to follow all".formatted(MAX_SELECTED));
       }
-      var listing = remote(name).call(new SourceRequest.ListCollections(-1));
+      var listing = remote(name).list();
       var names = collections.stream().distinct().sorted().toList();
       checkSource(name, listing, names);
       return change(now -> relink(now, name, names, listing));
@@ -169,10 +165,10 @@ public final class StandbyService implements StandbyApi {
     var state = site.state();
     for (var source : listing.collections()) {
       if (state.collection(source.id()).isPresent()) {
-        throw StandbyErrors.rejected("Remote `%s` is this cluster".formatted(name));
+        throw RejectedException.badRequest("Remote `%s` is this cluster".formatted(name));
       }
       if (source.follows() != null && state.collection(source.follows()).isPresent()) {
-        throw StandbyErrors.rejected(
+        throw RejectedException.badRequest(
             "Remote `%s` is a standby of this cluster. Switch over or promote there"
                 .formatted(name));
       }
@@ -180,9 +176,8 @@ public final class StandbyService implements StandbyApi {
     var sources = listing.byName();
     for (var collection : selected) {
       if (!sources.containsKey(collection) && !listing.aliases().containsKey(collection)) {
-        throw new RejectedException(
-            new Rejection.NotFound(
-                "Remote `%s` has no collection `%s`".formatted(name, collection)));
+        throw RejectedException.notFound(
+            "Remote `%s` has no collection `%s`".formatted(name, collection));
       }
     }
   }
@@ -193,8 +188,7 @@ public final class StandbyService implements StandbyApi {
       var link = checkNotSwitching(requireLink(site.link()));
       var remote = remote(link.remote());
       var entry = site.state().require(collection);
-      new RoleAssigner(site, remote, link, remote.call(new SourceRequest.ListCollections(-1)))
-          .overwrite(entry);
+      new RoleAssigner(site, remote, link, remote.list()).overwrite(entry);
       site.awaitPropagation();
       return true;
     });
@@ -224,7 +218,7 @@ public final class StandbyService implements StandbyApi {
           .get(site.state())
           .filter(promotion -> id.equals(promotion.switchover()))
           .isEmpty()) {
-        throw StandbyErrors.rejected(
+        throw RejectedException.badRequest(
             "The switchover was aborted: "
                 + Objects.requireNonNullElse(currentStatus().switchoverError(), "see the logs"));
       }
@@ -239,9 +233,9 @@ public final class StandbyService implements StandbyApi {
    */
   private void checkReady(StandbyLink link, LinkStatus status) {
     if (status.error() != null) {
-      throw StandbyErrors.rejected("A switchover needs both clusters. " + status.error());
+      throw RejectedException.badRequest("A switchover needs both clusters. " + status.error());
     }
-    var listing = remote(link.remote()).call(new SourceRequest.ListCollections(-1));
+    var listing = remote(link.remote()).list();
     Difference.checkSwitchover(
         site.compare(link, listing).differences().stream()
             .filter(difference -> difference.remedy() != null)
@@ -253,12 +247,12 @@ public final class StandbyService implements StandbyApi {
     for (var copy : status.collections()) {
       var cause = copy.error() == null ? "" : ": " + copy.error();
       if (copy.state() != LinkStatus.State.FOLLOWING) {
-        throw StandbyErrors.rejected(
+        throw RejectedException.badRequest(
             "Collection `%s` does not follow its source yet; its state is `%s`%s"
                 .formatted(copy.name(), copy.state().name().toLowerCase(Locale.ROOT), cause));
       }
       if (copy.lagMillis() != null && copy.lagMillis() > MAX_SWITCHOVER_LAG.toMillis()) {
-        throw StandbyErrors.rejected(
+        throw RejectedException.badRequest(
             "Collection `%s` is more than %d s behind its source%s"
                 .formatted(copy.name(), MAX_SWITCHOVER_LAG.toSeconds(), cause));
       }
@@ -289,9 +283,10 @@ public final class StandbyService implements StandbyApi {
       var remote = remote(requireLink(site.link()).remote());
       var entry = site.state().require(collection);
       var role =
-          StandbyRules.role(site.state(), entry.uuid())
+          site.role(entry.uuid())
               .orElseThrow(() ->
-                  StandbyErrors.rejected("Collection `%s` has no source".formatted(entry.name())));
+                  RejectedException.badRequest(
+                      "Collection `%s` has no source".formatted(entry.name())));
       var source = run(() -> remote.call(new SourceRequest.GetDigest(role.source())));
       var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
       var theirs = StandbyWaits.await(source);
@@ -316,7 +311,7 @@ public final class StandbyService implements StandbyApi {
         memory.grow((long) HEAP_PER_BYTE * body.length);
         var request = SourceCodec.readRequest(body);
         if (request instanceof SourceRequest.Control && !mayChange) {
-          throw StandbyErrors.rejected("This request belongs to /standby/control");
+          throw RejectedException.badRequest("This request belongs to /standby/control");
         }
         return SourceCodec.write(server.respond(request, memory));
       } finally {
@@ -349,7 +344,7 @@ public final class StandbyService implements StandbyApi {
   private Remote remote(String name) {
     var remote = remotes.get(name);
     if (remote == null) {
-      throw StandbyErrors.rejected(
+      throw RejectedException.badRequest(
           "The configuration of peer %s has no section `remotes.%s`. It has: %s"
               .formatted(
                   site.self(),
@@ -360,12 +355,13 @@ public final class StandbyService implements StandbyApi {
   }
 
   private static StandbyLink requireLink(Optional<StandbyLink> link) {
-    return link.orElseThrow(() -> StandbyErrors.rejected("This cluster is not a standby"));
+    return link.orElseThrow(() -> RejectedException.badRequest("This cluster is not a standby"));
   }
 
   private static StandbyLink checkNotSwitching(StandbyLink link) {
     if (link.isSwitching()) {
-      throw StandbyErrors.rejected("A switchover with `%s` is running".formatted(link.remote()));
+      throw RejectedException.badRequest(
+          "A switchover with `%s` is running".formatted(link.remote()));
     }
     return link;
   }

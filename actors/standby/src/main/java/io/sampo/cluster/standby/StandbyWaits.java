@@ -14,7 +14,7 @@ final class StandbyWaits {
   static void pause(Scheduler scheduler, Duration time) {
     scheduler.waitFor(time);
     if (Thread.currentThread().isInterrupted()) {
-      throw StandbyErrors.unavailable("this peer is stopping");
+      throw RejectedException.shardUnavailable("this peer is stopping");
     }
   }
 
@@ -25,7 +25,7 @@ final class StandbyWaits {
       var cause = Futures.cause(e);
       throw cause instanceof RejectedException rejected
           ? rejected
-          : StandbyErrors.unavailable(cause.toString());
+          : RejectedException.shardUnavailable(cause.toString());
     }
   }
 }

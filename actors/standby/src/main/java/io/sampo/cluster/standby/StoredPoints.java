@@ -195,13 +195,13 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
         .findFirst()
         .map(router::viewOn)
         .orElseThrow(() ->
-            StandbyErrors.unavailable(
+            RejectedException.shardUnavailable(
                 "no live replica of shard %s of collection `%s` is up to date"
                     .formatted(shard, entry.name())));
   }
 
   private static RejectedException shardsAreChanging(CollectionEntry entry) {
-    return StandbyErrors.unavailable(
+    return RejectedException.shardUnavailable(
         "the shards of collection `%s` are changing".formatted(entry.name()));
   }
 }

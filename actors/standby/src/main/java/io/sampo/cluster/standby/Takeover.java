@@ -1,7 +1,6 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.control.catalog.StandbyKey;
-import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.standby.remote.Listing;
@@ -61,7 +60,8 @@ record Takeover(
       channel.setSwitchover(true, id);
       while (!followers.values().stream().allMatch(follower -> follower.isDrainedFor(id))) {
         if (isOver(startNanos)) {
-          throw StandbyErrors.unavailable("the standby has not received the last writes in time");
+          throw RejectedException.shardUnavailable(
+              "the standby has not received the last writes in time");
         }
         StandbyWaits.pause(site.scheduler(), POLL);
       }
@@ -79,8 +79,7 @@ record Takeover(
     var copies = new HashMap<UUID, UUID>();
     followers
         .keySet()
-        .forEach(own ->
-            StandbyRules.role(site.state(), own).ifPresent(role -> copies.put(role.source(), own)));
+        .forEach(own -> site.role(own).ifPresent(role -> copies.put(role.source(), own)));
     var request =
         new SourceRequest.Fence(
             id,
@@ -96,7 +95,7 @@ record Takeover(
           throw e;
         }
         if (isOver(startNanos)) {
-          throw StandbyErrors.unavailable(
+          throw RejectedException.shardUnavailable(
               "remote `%s` has not confirmed within %d s that it rejects writes: %s"
                   .formatted(link.remote(), TIMEOUT.toSeconds(), StandbyErrors.describe(e)));
         }
@@ -113,7 +112,7 @@ record Takeover(
     var response = CompletableFuture.supplyAsync(requests, site.executor());
     while (!response.isDone()) {
       if (isOver(startNanos)) {
-        throw StandbyErrors.unavailable(otherwise);
+        throw RejectedException.shardUnavailable(otherwise);
       }
       StandbyWaits.pause(site.scheduler(), POLL);
     }
@@ -128,7 +127,7 @@ record Takeover(
     for (var source : listing.collections()) {
       if (link.covers(source.name())
           && (source.follows() == null || !followers.containsKey(source.follows()))) {
-        throw StandbyErrors.rejected(
+        throw RejectedException.badRequest(
             "collection `%s` is not being followed yet".formatted(source.name()));
       }
     }
@@ -165,7 +164,7 @@ record Takeover(
   }
 
   private boolean hasEqualDigests(UUID collection) {
-    var source = StandbyRules.role(site.state(), collection).orElseThrow().source();
+    var source = site.role(collection).orElseThrow().source();
     var own = new StoredPoints(site, collection, null, Reservation.UNLIMITED).digest();
     return own.summary().equals(remote.call(new SourceRequest.GetDigest(source)).summary());
   }

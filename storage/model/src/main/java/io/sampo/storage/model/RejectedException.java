@@ -19,6 +19,42 @@ public class RejectedException extends RuntimeException {
     return rejection;
   }
 
+  public static RejectedException badInput(String what) {
+    return new RejectedException(new Rejection.BadInput(what));
+  }
+
+  public static RejectedException badRequest(String what) {
+    return new RejectedException(new Rejection.BadRequest(what));
+  }
+
+  public static RejectedException notFound(String what) {
+    return new RejectedException(new Rejection.NotFound(what));
+  }
+
+  public static RejectedException forbidden(String what) {
+    return new RejectedException(new Rejection.Forbidden(what));
+  }
+
+  public static RejectedException precondition(String what) {
+    return new RejectedException(new Rejection.Precondition(what));
+  }
+
+  public static RejectedException shardUnavailable(String what) {
+    return new RejectedException(new Rejection.ShardUnavailable(what));
+  }
+
+  public static RejectedException unavailable(String what) {
+    return new RejectedException(new Rejection.Unavailable(what));
+  }
+
+  public static RejectedException insufficientStorage(String what) {
+    return new RejectedException(new Rejection.InsufficientStorage(what));
+  }
+
+  public static RejectedException internal(String what) {
+    return new RejectedException(new Rejection.Internal(what));
+  }
+
   /** Returns a future that has failed with the rejection. */
   public static <T> CompletableFuture<T> failed(Rejection rejection) {
     return CompletableFuture.failedFuture(new RejectedException(rejection));

@@ -85,6 +85,21 @@ public record CollectionConfig(
     return copy(params, optimizers, settings, other);
   }
 
+  /** Returns a copy with other metadata. Its settings stay as they are. */
+  public CollectionConfig withMetadata(@Nullable Map<String, @Nullable Object> other) {
+    return new CollectionConfig(
+        params,
+        hnsw,
+        optimizers,
+        wal,
+        quantization,
+        strictMode,
+        other,
+        rescoring,
+        settings,
+        versions);
+  }
+
   /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
   public CollectionConfig withOptimizers(OptimizersConfig over) {
     if (over.equals(OptimizersConfig.UNSET)) {

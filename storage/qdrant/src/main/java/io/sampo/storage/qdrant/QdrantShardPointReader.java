@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * decoded one at a time, so damage may show only when a cursor reaches it. Thread-safe.
  */
 public final class QdrantShardPointReader implements AutoCloseable {
-  /** The sentinel row in the id table that marks a point as deleted from a segment. */
-  private static final int DELETED = -1;
 
   /** Iterates over points, on one thread at a time. */
   @FunctionalInterface
@@ -94,19 +92,11 @@ public final class QdrantShardPointReader implements AutoCloseable {
   }
 
   private void readSegmentIds(Consumer<Mention> mentions) {
-    record Events(int source, Consumer<Mention> mentions) implements PointIdMappingListener {
-      @Override
-      public void linked(PointId id, int row, long version) {
-        mentions.accept(new Mention(id, source, row, version));
-      }
-
-      @Override
-      public void deleted(PointId id, long version) {
-        mentions.accept(new Mention(id, source, DELETED, version));
-      }
-    }
-    for (int source = 0; source < segments.size(); source++) {
-      segments.get(source).readIds(new Events(source, mentions));
+    for (int i = 0; i < segments.size(); i++) {
+      int source = i;
+      segments
+          .get(i)
+          .readIds((id, row, version) -> mentions.accept(new Mention(id, source, row, version)));
     }
   }
 
@@ -175,7 +165,7 @@ public final class QdrantShardPointReader implements AutoCloseable {
       Mention live = null;
       while (nextSource(id) == segment) {
         var mention = table.get(at++);
-        if (mention.position() != DELETED) {
+        if (mention.position() != PointIdMappingListener.DELETED) {
           live = mention;
         } else if (live != null && live.version() <= mention.version()) {
           live = null;

@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.access;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,7 +16,7 @@ final class NoOpAuditLog implements AuditLog {
 
   @Override
   public List<AuditEntry> search(AuditQuery query, Deadline deadline) {
-    throw new RejectedException(new Rejection.BadRequest("Audit logging is not enabled"));
+    throw RejectedException.badRequest("Audit logging is not enabled");
   }
 
   @Override

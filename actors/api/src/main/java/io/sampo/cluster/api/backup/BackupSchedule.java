@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.backup;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,8 +31,7 @@ public record BackupSchedule(
 
   private static void requireBetween(String field, long value, long min, long max) {
     if (value < min || value > max) {
-      throw new RejectedException(
-          new Rejection.BadInput("%s must be from %d to %d".formatted(field, min, max)));
+      throw RejectedException.badInput("%s must be from %d to %d".formatted(field, min, max));
     }
   }
 }

@@ -2,7 +2,6 @@ package io.sampo.cluster.api.backup;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -52,10 +51,9 @@ public interface BackupsApi {
   static Optional<Backup> latest(
       List<Backup> oldestFirst, List<String> warnings, List<String> collections) {
     if (!warnings.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.Unavailable(
-              "the latest backup is unknown. %s. Name the backup that you mean"
-                  .formatted(String.join(". ", warnings))));
+      throw RejectedException.unavailable(
+          "the latest backup is unknown. %s. Name the backup that you mean"
+              .formatted(String.join(". ", warnings)));
     }
     return oldestFirst.reversed().stream()
         .filter(backup -> backup.archive() == null && backup.collections().containsAll(collections))

@@ -45,10 +45,7 @@ public record TransferProgress(
   public static TransferProgress of(
       TransferMethod method, ReplicaState target, Duration took, Optional<Records> points) {
     if (method != TransferMethod.STREAM_RECORDS) {
-      return new TransferProgress(
-          target == ReplicaState.PARTIAL ? Stage.SYNCING : Stage.TRANSFERRING,
-          took,
-          Optional.empty());
+      return ofFiles(target, took, Optional.empty());
     }
     boolean hasAll = points.filter(records -> records.done() >= records.all()).isPresent();
     return new TransferProgress(hasAll ? Stage.FINALIZING : Stage.TRANSFERRING, took, points);

@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.moment;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -77,9 +76,8 @@ public final class MomentParser {
   }
 
   private static RejectedException invalid(String typed, String reason) {
-    return new RejectedException(
-        new Rejection.BadInput(
-            "Cannot read the time '%s': %s. Examples: %s".formatted(typed, reason, EXAMPLES)));
+    return RejectedException.badInput(
+        "Cannot read the time '%s': %s. Examples: %s".formatted(typed, reason, EXAMPLES));
   }
 
   private static Moment read(String text, Instant now, ZoneId local) {

@@ -2,7 +2,6 @@ package io.sampo.cluster.api.points;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +22,16 @@ public final class LegacyQueryValidator {
     if (query instanceof Query.Recommend(var positive, var negative, var strategy)
         && positive.isEmpty()) {
       if (strategy == Query.Strategy.AVERAGE_VECTOR) {
-        throw badRequest("At least one positive vector ID required with this strategy");
+        throw RejectedException.badRequest(
+            "At least one positive vector ID required with this strategy");
       }
       if (negative.isEmpty()) {
-        throw badRequest("At least one positive or negative vector ID required with this strategy");
+        throw RejectedException.badRequest(
+            "At least one positive or negative vector ID required with this strategy");
       }
     }
     if (query instanceof Query.Context(var pairs) && pairs.isEmpty()) {
-      throw badRequest("target and/or context_pairs must be specified");
+      throw RejectedException.badRequest("target and/or context_pairs must be specified");
     }
-  }
-
-  private static RejectedException badRequest(String message) {
-    return new RejectedException(new Rejection.BadRequest(message));
   }
 }

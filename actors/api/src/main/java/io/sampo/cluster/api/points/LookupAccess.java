@@ -2,7 +2,6 @@ package io.sampo.cluster.api.points;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.Set;
 
 /**
@@ -24,8 +23,7 @@ public final class LookupAccess {
 
   private static void require(String collection, Set<String> readable) {
     if (!readable.contains(collection)) {
-      throw new RejectedException(
-          new Rejection.Forbidden("Access to collection " + collection + " is required"));
+      throw RejectedException.forbidden("Access to collection " + collection + " is required");
     }
   }
 }

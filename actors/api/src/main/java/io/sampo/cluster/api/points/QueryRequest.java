@@ -59,7 +59,9 @@ public record QueryRequest(
   }
 
   public QueryRequest limitedTo(int other) {
-    return copy(prefetch, query, other);
+    var root =
+        new Prefetch(prefetch, query, using, filter, params, scoreThreshold, other, lookupFrom);
+    return with(root, shardKey);
   }
 
   /** Returns the outermost stage, so that one recursion can visit it and all prefetches. */
@@ -69,24 +71,24 @@ public record QueryRequest(
 
   /** Replaces the query of each stage. A stage's prefetches are visited before it. */
   public QueryRequest mapStages(Function<Prefetch, @Nullable Query> change) {
-    var changed = root().mapStages(change);
-    return copy(changed.prefetch(), changed.query(), limit);
+    return with(root().mapStages(change), shardKey);
   }
 
-  private QueryRequest copy(List<Prefetch> prefetch, @Nullable Query query, int limit) {
+  /** Returns a copy with other stages, and for other shard keys. */
+  QueryRequest with(Prefetch root, @Nullable ShardKeySelector keys) {
     return new QueryRequest(
-        prefetch,
-        query,
-        using,
-        filter,
-        params,
-        scoreThreshold,
-        limit,
+        root.prefetch(),
+        root.query(),
+        root.using(),
+        root.filter(),
+        root.params(),
+        root.scoreThreshold(),
+        root.limit(),
         offset,
         payload,
         vectors,
-        lookupFrom,
-        shardKey,
+        root.lookupFrom(),
+        keys,
         withPrefetchScores);
   }
 
@@ -106,16 +108,15 @@ public record QueryRequest(
    */
   public Set<String> lookups() {
     var collections = new LinkedHashSet<String>();
-    addLookups(lookupFrom, prefetch, collections);
+    addLookups(root(), collections);
     return collections;
   }
 
-  private static void addLookups(
-      @Nullable LookupLocation lookup, List<Prefetch> prefetches, Set<String> collections) {
-    if (lookup != null) {
-      collections.add(lookup.collection());
+  private static void addLookups(Prefetch stage, Set<String> collections) {
+    if (stage.lookupFrom() != null) {
+      collections.add(stage.lookupFrom().collection());
     }
-    prefetches.forEach(inner -> addLookups(inner.lookupFrom(), inner.prefetch(), collections));
+    stage.prefetch().forEach(inner -> addLookups(inner, collections));
   }
 
   /** A sub-query whose results are the candidates of the enclosing query. */

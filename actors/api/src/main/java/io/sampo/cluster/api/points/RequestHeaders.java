@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +113,6 @@ public record RequestHeaders(Map<Name, String> values) {
   }
 
   private static RejectedException malformed(Name name, String expected) {
-    return new RejectedException(
-        new Rejection.BadInput("the header " + name.text() + " must be " + expected));
+    return RejectedException.badInput("the header " + name.text() + " must be " + expected);
   }
 }

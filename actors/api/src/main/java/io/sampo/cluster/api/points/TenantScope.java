@@ -4,7 +4,6 @@ import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
 import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
@@ -25,21 +24,20 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
   <R> PointRead<R> restrictRead(String collection, PointRead<R> request) {
     PointRead<?> own =
         switch (request) {
-          case PointRead.Retrieve retrieve -> restrict(collection, retrieve);
+          case PointRead.Retrieve(var ids, var payload, var vectors, var key) ->
+              new PointRead.Retrieve(ids, payload, vectors, read(collection, key));
           case PointRead.Scroll scroll -> restrict(collection, scroll);
-          case PointRead.Count count -> restrict(collection, count);
-          case FacetRequest facet -> restrict(collection, facet);
-          case MatrixRequest matrix -> restrict(collection, matrix);
+          case PointRead.Count(var filter, var exact, var key) ->
+              new PointRead.Count(filter, exact, read(collection, key));
+          case FacetRequest(var field, var limit, var filter, var key) ->
+              new FacetRequest(field, limit, filter, read(collection, key));
+          case MatrixRequest(var sample, var limit, var filter, var using, var key) ->
+              new MatrixRequest(sample, limit, filter, using, read(collection, key));
           case PointRead.Search<R> search ->
               search.withQueries(
                   search.queries().stream().map(query -> restrict(collection, query)).toList());
         };
     return (PointRead<R>) own;
-  }
-
-  private PointRead.Retrieve restrict(String collection, PointRead.Retrieve request) {
-    return new PointRead.Retrieve(
-        request.ids(), request.payload(), request.vectors(), read(collection, request.shardKey()));
   }
 
   private PointRead.Scroll restrict(String collection, PointRead.Scroll request) {
@@ -53,56 +51,21 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
         read(collection, request.shardKey()));
   }
 
-  private PointRead.Count restrict(String collection, PointRead.Count request) {
-    return new PointRead.Count(
-        request.filter(), request.exact(), read(collection, request.shardKey()));
-  }
-
-  private FacetRequest restrict(String collection, FacetRequest request) {
-    return new FacetRequest(
-        request.key(), request.limit(), request.filter(), read(collection, request.shardKey()));
-  }
-
-  private MatrixRequest restrict(String collection, MatrixRequest request) {
-    return new MatrixRequest(
-        request.sample(),
-        request.limit(),
-        request.filter(),
-        request.using(),
-        read(collection, request.shardKey()));
-  }
-
   /** Input points without a {@code lookup_from} are looked up under the query's own selector. */
   private QueryRequest restrict(String collection, QueryRequest request) {
-    return new QueryRequest(
-        restrict(request.prefetch()),
-        request.query(),
-        request.using(),
-        request.filter(),
-        request.params(),
-        request.scoreThreshold(),
-        request.limit(),
-        request.offset(),
-        request.payload(),
-        request.vectors(),
-        restrict(request.lookupFrom()),
-        read(collection, request.shardKey()),
-        request.withPrefetchScores());
+    return request.with(restrict(request.root()), read(collection, request.shardKey()));
   }
 
-  private List<Prefetch> restrict(List<Prefetch> prefetches) {
-    return prefetches.stream()
-        .map(inner ->
-            new Prefetch(
-                restrict(inner.prefetch()),
-                inner.query(),
-                inner.using(),
-                inner.filter(),
-                inner.params(),
-                inner.scoreThreshold(),
-                inner.limit(),
-                restrict(inner.lookupFrom())))
-        .toList();
+  private Prefetch restrict(Prefetch stage) {
+    return new Prefetch(
+        stage.prefetch().stream().map(this::restrict).toList(),
+        stage.query(),
+        stage.using(),
+        stage.filter(),
+        stage.params(),
+        stage.scoreThreshold(),
+        stage.limit(),
+        restrict(stage.lookupFrom()));
   }
 
   private @Nullable LookupLocation restrict(@Nullable LookupLocation lookup) {
@@ -158,9 +121,8 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
       return check(collection, given, own);
     }
     if (own.size() > 1) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Shard key not specified: the token has several, so a write must set `shard_key`"));
+      throw RejectedException.badInput(
+          "Shard key not specified: the token has several, so a write must set `shard_key`");
     }
     return new ShardKeySelector(List.copyOf(own), null);
   }
@@ -176,10 +138,8 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
 
   private static void require(String collection, ShardKey key, Set<ShardKey> own) {
     if (!own.contains(key)) {
-      throw new RejectedException(
-          new Rejection.Forbidden(
-              "Access to shard key %s of collection %s is required"
-                  .formatted(key.shown(), collection)));
+      throw RejectedException.forbidden(
+          "Access to shard key %s of collection %s is required".formatted(key.shown(), collection));
     }
   }
 }

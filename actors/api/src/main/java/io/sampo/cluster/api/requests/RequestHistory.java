@@ -3,9 +3,7 @@ package io.sampo.cluster.api.requests;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -26,7 +24,6 @@ public final class RequestHistory {
   private static final int SLOTS = INTERVALS + 1;
 
   private final InstantSource clock;
-  private final Map<String, Category> categories = new ConcurrentHashMap<>();
   private final AtomicReferenceArray<@Nullable Slot> slots =
       new AtomicReferenceArray<>(SLOTS * Category.values().length);
 
@@ -52,7 +49,7 @@ public final class RequestHistory {
    */
   public void record(String endpoint, long nanos, boolean succeeded) {
     long interval = currentInterval();
-    int index = index(interval, categories.computeIfAbsent(endpoint, RequestHistory::category));
+    int index = index(interval, category(endpoint));
     var slot = slots.get(index);
     while (slot == null || slot.interval() != interval) {
       slots.compareAndSet(
@@ -120,8 +117,10 @@ public final class RequestHistory {
   }
 
   private static Category category(String endpoint) {
-    return RequestKind.of(endpoint)
-        .map(kind -> kind == RequestKind.UPDATE ? Category.WRITE : Category.READ)
-        .orElse(Category.OTHER);
+    var kind = RequestKind.of(endpoint).orElse(null);
+    if (kind == null) {
+      return Category.OTHER;
+    }
+    return kind == RequestKind.UPDATE ? Category.WRITE : Category.READ;
   }
 }

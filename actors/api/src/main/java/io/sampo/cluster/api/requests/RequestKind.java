@@ -1,6 +1,8 @@
 package io.sampo.cluster.api.requests;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,6 +21,9 @@ public enum RequestKind {
       "PUT .*/points.*|POST .*/points/(delete|vectors|payload|batch).*",
       "Upsert|Delete|UpdateBatch|.*Vectors|.*Payload");
 
+  /** Endpoints come from a fixed set, which bounds this cache. */
+  private static final Map<String, Optional<RequestKind>> BY_ENDPOINT = new ConcurrentHashMap<>();
+
   private final String label;
   private final Pattern endpoints;
 
@@ -34,6 +39,10 @@ public enum RequestKind {
 
   /** Returns the kind of a route or method, or empty if it does not read or write points. */
   static Optional<RequestKind> of(String endpoint) {
+    return BY_ENDPOINT.computeIfAbsent(endpoint, RequestKind::match);
+  }
+
+  private static Optional<RequestKind> match(String endpoint) {
     return Stream.of(values())
         .filter(kind -> kind.endpoints.matcher(endpoint).matches())
         .findFirst();

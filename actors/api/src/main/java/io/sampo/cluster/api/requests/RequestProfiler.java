@@ -8,10 +8,7 @@ import io.sampo.storage.model.Profile;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ProfileRecorder;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +21,6 @@ public final class RequestProfiler {
   private final PeerId self;
   private final SlowRequestLog slowRequests;
   private final TraceExporter traces;
-  private final Map<String, Boolean> isPointEndpoint = new ConcurrentHashMap<>();
 
   public RequestProfiler(PeerId self, SlowRequestLog slowRequests, TraceExporter traces) {
     this.traces = traces;
@@ -50,8 +46,7 @@ public final class RequestProfiler {
       Rights rights,
       @Nullable String explain,
       Function<String, @Nullable String> headers) {
-    if (collection == null
-        || !isPointEndpoint.computeIfAbsent(endpoint, name -> RequestKind.of(name).isPresent())) {
+    if (collection == null || RequestKind.of(endpoint).isEmpty()) {
       return RequestProfile.NONE;
     }
     var trace = traces.begin(headers);
@@ -61,44 +56,31 @@ public final class RequestProfiler {
             : ProfileStep.Level.BASIC;
     if (isSet(explain)) {
       // A profile shows peers, shards and row counts, as the collection's cluster info does.
-      rights
-          .rejection(RequiredAccess.INSPECT, collection)
-          .ifPresent(reason -> {
-            throw new RejectedException(
-                new Rejection.Forbidden("Cannot explain the request. " + reason));
-          });
+      var denial = rights.rejection(RequiredAccess.INSPECT, collection);
+      if (denial.isPresent()) {
+        throw RejectedException.forbidden("Cannot explain the request. " + denial.get());
+      }
       level = ProfileStep.Level.EXPLAINED;
     }
     return new RecordedRequest(
-        endpoint, collection, new ProfileRecorder(endpoint, self, level), trace);
+        endpoint, collection, new ProfileRecorder(endpoint, self, level), trace, slowRequests);
   }
 
   private static boolean isSet(@Nullable String flag) {
     if (flag != null && !flag.equalsIgnoreCase("true") && !flag.equalsIgnoreCase("false")) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "`explain` and the header " + EXPLAIN_HEADER + " must be `true` or `false`"));
+      throw RejectedException.badInput(
+          "`explain` and the header " + EXPLAIN_HEADER + " must be `true` or `false`");
     }
     return Boolean.parseBoolean(flag);
   }
 
-  private final class RecordedRequest implements RequestProfile {
-    private final String endpoint;
-    private final String collection;
-    private final ProfileRecorder recorder;
-    private final @Nullable BiConsumer<Profile, @Nullable Throwable> trace;
-
-    RecordedRequest(
-        String endpoint,
-        String collection,
-        ProfileRecorder recorder,
-        @Nullable BiConsumer<Profile, @Nullable Throwable> trace) {
-      this.endpoint = endpoint;
-      this.collection = collection;
-      this.recorder = recorder;
-      this.trace = trace;
-    }
-
+  private record RecordedRequest(
+      String endpoint,
+      String collection,
+      ProfileRecorder recorder,
+      @Nullable BiConsumer<Profile, @Nullable Throwable> trace,
+      SlowRequestLog slowRequests)
+      implements RequestProfile {
     @Override
     public ProfileStep root() {
       return recorder.root();

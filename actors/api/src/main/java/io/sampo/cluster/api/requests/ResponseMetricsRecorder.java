@@ -3,7 +3,6 @@ package io.sampo.cluster.api.requests;
 import io.sampo.storage.model.PeerId;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +23,6 @@ public final class ResponseMetricsRecorder {
   private final Map<String, Map<Integer, DurationRecorder>> byEndpoint = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Map<Integer, DurationRecorder>>> byCollection =
       new ConcurrentHashMap<>();
-
-  private final Map<String, Optional<RequestKind>> kinds = new ConcurrentHashMap<>();
 
   public ResponseMetricsRecorder(InstantSource clock) {
     this(
@@ -87,7 +84,7 @@ public final class ResponseMetricsRecorder {
   public long count(RequestKind kind) {
     long count = 0;
     for (var endpoint : byEndpoint.entrySet()) {
-      if (kinds.computeIfAbsent(endpoint.getKey(), RequestKind::of).orElse(null) == kind) {
+      if (RequestKind.of(endpoint.getKey()).orElse(null) == kind) {
         for (var recorder : endpoint.getValue().values()) {
           count += recorder.durations().count();
         }

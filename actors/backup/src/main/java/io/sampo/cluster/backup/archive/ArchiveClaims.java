@@ -70,6 +70,7 @@ public final class ArchiveClaims {
     return claims;
   }
 
+  /** Returns the peer that has claimed the collection. */
   static Optional<PeerId> holder(CatalogState state, UUID collection) {
     try {
       return Optional.ofNullable(state.keys().get(PREFIX + collection))
@@ -158,5 +159,20 @@ public final class ArchiveClaims {
 
   public static boolean isArchived(CollectionEntry entry) {
     return entry.config().settings().isArchived();
+  }
+
+  /** Returns the collection if it exists, and its {@code sampo_changes} has archiving on. */
+  static Optional<CollectionEntry> archived(CatalogState state, UUID collection) {
+    return state.collection(collection).filter(ArchiveClaims::isArchived);
+  }
+
+  /**
+   * Returns true if the chain's last writer does not belong to this cluster's present line of
+   * sessions: the chain is foreign, or has a rival.
+   */
+  static boolean isForeign(CatalogState state, Chain chain) {
+    return session(state, chain.collection())
+        .filter(own -> chain.isForeignTo(own) || chain.hasRivalOf(own))
+        .isPresent();
   }
 }

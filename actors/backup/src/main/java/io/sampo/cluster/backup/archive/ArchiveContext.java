@@ -46,20 +46,21 @@ public record ArchiveContext(
     Supplier<UUID> ids,
     Executor tasks) {
 
-  private ArchiveCatalog archives() {
-    return new ArchiveCatalog(catalog, members, clock);
-  }
-
+  /** Returns the time on the clock that stamps writes. */
   long nowMillis() {
-    return archives().nowMillis();
+    return clock.millis();
   }
 
   ArchivePolicy policy() {
     return new ArchivePolicy(interval);
   }
 
+  ChunkRepository chunks() {
+    return repository.chunks();
+  }
+
   Optional<CollectionEntry> archived(UUID collection) {
-    return archives().archived(collection);
+    return ArchiveClaims.archived(catalog.state(), collection);
   }
 
   /**
@@ -89,7 +90,7 @@ public record ArchiveContext(
   }
 
   Optional<ArchiveSession> session(UUID collection) {
-    return archives().session(collection);
+    return ArchiveClaims.session(catalog.state(), collection);
   }
 
   Optional<ArchiveClaims.Vacuum> lastVacuum(UUID collection) {
@@ -97,7 +98,7 @@ public record ArchiveContext(
   }
 
   boolean isForeign(Chain chain) {
-    return archives().isForeign(chain);
+    return ArchiveClaims.isForeign(catalog.state(), chain);
   }
 
   /** Commits a command. Blocks. */

@@ -4,7 +4,6 @@ import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -115,8 +114,8 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
       throw notFound("There is no archive");
     }
     if (names.size() > 1) {
-      throw new RejectedException(
-          new Rejection.BadInput("Name the collection to restore. Archived are: " + list(names)));
+      throw RejectedException.badInput(
+          "Name the collection to restore. Archived are: " + list(names));
     }
     return names.getFirst();
   }
@@ -148,8 +147,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
         ranges.isEmpty()
             ? "Only collections with sampo_changes are archived, unless its `archive` is false"
             : "Archived are: " + list(names(_ -> true));
-    return new RejectedException(
-        new Rejection.NotFound(what + ". " + hint + describeMissingPeers()));
+    return RejectedException.notFound(what + ". " + hint + describeMissingPeers());
   }
 
   boolean covers(String name, long millis) {
@@ -236,10 +234,9 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
               .map(owner ->
                   owner.getKey() + " (up to " + Instant.ofEpochMilli(owner.getValue()) + ")")
               .toList();
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "A cluster and its copy have both archived `%s`. Pass one of these ids instead, and check the result: %s"
-                  .formatted(found.name(), list(choices))));
+      throw RejectedException.badInput(
+          "A cluster and its copy have both archived `%s`. Pass one of these ids instead, and check the result: %s"
+              .formatted(found.name(), list(choices)));
     }
   }
 
@@ -259,10 +256,9 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
           owners.stream()
               .map(owner -> owner + (own.equals(Optional.of(owner)) ? " (this cluster's)" : ""))
               .toList();
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "A cluster and its copy have both archived `%s`, and the other may need its ranges. To delete those of one, pass its id instead: %s"
-                  .formatted(ranges.getFirst().name(), list(choices))));
+      throw RejectedException.badInput(
+          "A cluster and its copy have both archived `%s`, and the other may need its ranges. To delete those of one, pass its id instead: %s"
+              .formatted(ranges.getFirst().name(), list(choices)));
     }
   }
 
@@ -273,10 +269,9 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   void requireOneCollection() {
     var ids = ranges.stream().map(range -> range.collection().toString()).distinct().toList();
     if (ids.size() > 1) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Several archives have the name `%s`. Pass one of their ids instead: %s"
-                  .formatted(ranges.getFirst().name(), list(ids))));
+      throw RejectedException.badInput(
+          "Several archives have the name `%s`. Pass one of their ids instead: %s"
+              .formatted(ranges.getFirst().name(), list(ids)));
     }
   }
 
@@ -290,19 +285,16 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
                     + " to "
                     + Instant.ofEpochMilli(range.toMillis()))
             .toList();
-    return new RejectedException(
-        new Rejection.BadInput(
-            "Collection `%s` cannot be restored to %s. %s%s%s"
-                .formatted(
-                    ranges.getFirst().name(),
-                    moment,
-                    damage
-                        .map(range -> "A range ends because " + range.endReason() + ". ")
-                        .orElse(""),
-                    restorable.isEmpty()
-                        ? "Its archive has no base backup yet"
-                        : "Restorable are: " + list(restorable),
-                    describeMissingPeers())));
+    return RejectedException.badInput(
+        "Collection `%s` cannot be restored to %s. %s%s%s"
+            .formatted(
+                ranges.getFirst().name(),
+                moment,
+                damage.map(range -> "A range ends because " + range.endReason() + ". ").orElse(""),
+                restorable.isEmpty()
+                    ? "Its archive has no base backup yet"
+                    : "Restorable are: " + list(restorable),
+                describeMissingPeers()));
   }
 
   private String describeMissingPeers() {

@@ -107,7 +107,7 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
         chain
             .newestBase()
             .filter(_ -> !outline)
-            .map(base -> context.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
+            .map(base -> context.chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 
   /**

@@ -1,9 +1,11 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.feed.FeedArchive;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
@@ -32,14 +34,16 @@ final class ArchiveReader implements FeedArchive {
   private record Query(
       ShardLog log, VersionVector known, VersionVector wanted, long maxBytes, long horizonMillis) {}
 
-  private final ArchiveCatalog archives;
+  private final Catalog catalog;
+  private final ClusterClock clock;
   private final ArchiveRepository repository;
 
   /** The chunk in which the last read of a shard ended. The next one usually starts there. */
   private final Map<Place, Long> hints = new ConcurrentHashMap<>();
 
-  ArchiveReader(ArchiveCatalog archives, ArchiveRepository repository) {
-    this.archives = archives;
+  ArchiveReader(Catalog catalog, ClusterClock clock, ArchiveRepository repository) {
+    this.catalog = catalog;
+    this.clock = clock;
     this.repository = repository;
   }
 
@@ -47,15 +51,16 @@ final class ArchiveReader implements FeedArchive {
   public List<FeedOperation> read(
       UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
     var retention =
-        archives.archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
+        ArchiveClaims.archived(catalog.state(), collection)
+            .flatMap(entry -> entry.config().settings().changeRetention());
     if (retention.isPresent()) {
       for (var chain : repository.chainsOf(collection).reversed()) {
-        if (archives.isForeign(chain)) {
+        if (ArchiveClaims.isForeign(catalog.state(), chain)) {
           // A copy of this cluster gives the same stamps to other operations, so its chains must
           // not be read.
           continue;
         }
-        long horizon = archives.clock().horizonMillis(retention.get());
+        long horizon = clock.horizonMillis(retention.get());
         var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
         if (!found.isEmpty()) {
           return found;

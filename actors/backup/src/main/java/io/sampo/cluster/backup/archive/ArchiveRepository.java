@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -224,8 +223,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   }
 
   static RejectedException changedMeanwhile() {
-    return new RejectedException(
-        new Rejection.ShardUnavailable("another writer has changed the archive meanwhile"));
+    return RejectedException.shardUnavailable("another writer has changed the archive meanwhile");
   }
 
   /**
@@ -238,8 +236,8 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
   void requireRoom(long bytes) {
     if (!hasRoom(bytes)) {
-      throw new RejectedException(
-          new Rejection.InsufficientStorage("the disk of storage.snapshots_path is nearly full"));
+      throw RejectedException.insufficientStorage(
+          "the disk of storage.snapshots_path is nearly full");
     }
   }
 

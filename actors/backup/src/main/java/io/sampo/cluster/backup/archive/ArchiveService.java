@@ -12,7 +12,6 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -171,13 +170,11 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   private boolean deleteHere(UUID collection, UUID chain) {
     if (context.archived(collection).isPresent()) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "The collection is being archived; switch archiving off in sampo_changes first"));
+      throw RejectedException.badRequest(
+          "The collection is being archived; switch archiving off in sampo_changes first");
     }
     if (context.isBeingRestored(collection)) {
-      throw new RejectedException(
-          new Rejection.BadRequest("The archive is being restored; abort that first"));
+      throw RejectedException.badRequest("The archive is being restored; abort that first");
     }
     // Archiving is off, so this flush ends a chain that is still open.
     archivers.find(collection).ifPresent(CollectionArchiver::flush);
@@ -185,9 +182,8 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     var own = context.session(collection).orElse(null);
     if (own != null
         && listing.chains().stream().anyMatch(one -> one.end() == null && one.hasRivalOf(own))) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "A copy of this cluster, or its original, is writing the archive; delete it there, or three days after that has stopped"));
+      throw RejectedException.badRequest(
+          "A copy of this cluster, or its original, is writing the archive; delete it there, or three days after that has stopped");
     }
     var expirer = new ChainExpirer(context);
     listing.damaged().forEach(expirer::remove);

@@ -19,16 +19,15 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import java.lang.annotation.Retention;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +40,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +69,7 @@ final class ArchiveSource implements RestoreSource {
 
   private final ArchiveContext context;
   private final RestoreEntry.Source.Archive origin;
-  private final Runnable onDamage;
+  private final ArchiveVerifier verifier;
   private final BackupSource base;
   private final RestorePlan basePlan;
   private final Map<Integer, VersionVector> inBase;
@@ -94,20 +92,21 @@ final class ArchiveSource implements RestoreSource {
       UUID job,
       RestoreEntry.Source.Archive origin,
       ArchiveVerifier verifier) {
-    onDamage = () -> verifier.inspect(origin.collection());
+    this.verifier = verifier;
     this.context = context;
     this.origin = origin;
     var chain = requireChain(context, origin.collection(), origin.chain());
     var backup = new RestoreEntry.Source.Backup(origin.backup(), List.of(), origin.target());
     base =
-        readReportingDamage(
-            onDamage, () -> context.backups().open(job, backup, verifier::inspectBases));
-    basePlan = base.plans().getFirst();
+        verifier.read(
+            origin.collection(), () -> context.backups().open(job, backup, verifier::inspectBases));
+    basePlan = base.outline().plans().getFirst();
     inBase = base.versionVectors();
     var ofBase = basePlan.content();
     replay =
-        readReportingDamage(
-            onDamage, () -> ReplayPlan.read(context.repository(), chain, origin, ofBase));
+        verifier.read(
+            origin.collection(),
+            () -> ReplayPlan.read(context.repository(), chain, origin, ofBase));
     var content =
         fitToPeers(
             replay.content().withPlacements(placements(ofBase)), context.members().known().size());
@@ -128,21 +127,6 @@ final class ArchiveSource implements RestoreSource {
   }
 
   /**
-   * Runs a read from the store. If it fails with an error that is not transient, which is a sign of
-   * damage, this calls {@code onDamage} before it throws.
-   */
-  static <T> T readReportingDamage(Runnable onDamage, Supplier<T> read) {
-    try {
-      return read.get();
-    } catch (RejectedException e) {
-      if (!e.rejection().isTransient()) {
-        onDamage.run();
-      }
-      throw e;
-    }
-  }
-
-  /**
    * Returns the definition with {@code sampo_min_in_sync} lowered to the number of replicas that
    * the restored collection will have. With a higher one, it would reject the replayed operations.
    */
@@ -157,19 +141,7 @@ final class ArchiveSource implements RestoreSource {
             Objects.requireNonNullElse(config.metadata(), Map.of()));
     var key = CollectionSetting.MIN_IN_SYNC.key();
     lowered.put(key, replicas);
-    var changed =
-        new CollectionConfig(
-                config.params(),
-                config.hnsw(),
-                config.optimizers(),
-                config.wal(),
-                config.quantization(),
-                config.strictMode(),
-                lowered,
-                config.rescoring(),
-                config.settings(),
-                config.versions())
-            .withSettingsFrom(Map.of(key, replicas));
+    var changed = config.withMetadata(lowered).withSettingsFrom(Map.of(key, replicas));
     return new Content(
         content.name(),
         changed,
@@ -185,8 +157,7 @@ final class ArchiveSource implements RestoreSource {
     return context
         .repository()
         .find(collection, id)
-        .orElseThrow(
-            () -> new RejectedException(new Rejection.NotFound("The archive has been deleted")));
+        .orElseThrow(() -> RejectedException.notFound("The archive has been deleted"));
   }
 
   /** Selects the base and the chunks for a request, and makes the checks that need no download. */
@@ -196,8 +167,7 @@ final class ArchiveSource implements RestoreSource {
     var base =
         chain
             .baseAt(request.atMillis())
-            .orElseThrow(() ->
-                new RejectedException(new Rejection.BadInput("That moment has just expired")));
+            .orElseThrow(() -> RejectedException.badInput("That moment has just expired"));
     var origin =
         new RestoreEntry.Source.Archive(
             chain.collection(),
@@ -209,8 +179,8 @@ final class ArchiveSource implements RestoreSource {
             base.startedMillis(),
             base.index(),
             base.chunk(),
-            readReportingDamage(
-                () -> verifier.inspect(request.collection()),
+            verifier.read(
+                request.collection(),
                 () -> ReplayPlan.lastChunk(context.repository(), chain, base, request.atMillis())));
     var source = new ArchiveSource(context, context.ids().get(), origin, verifier);
     source.base.check();
@@ -222,30 +192,14 @@ final class ArchiveSource implements RestoreSource {
               List.of(source.plan.content()),
               Map.of()));
     } catch (BadSnapshotException e) {
-      throw new RejectedException(
-          new Rejection.BadInput("The archive cannot be used: " + e.getMessage()));
+      throw RejectedException.badInput("The archive cannot be used: " + e.getMessage());
     }
     return source;
   }
 
   @Override
-  public UUID id() {
-    return base.id();
-  }
-
-  @Override
-  public RestoreEntry.Source origin() {
-    return origin;
-  }
-
-  @Override
-  public List<RestorePlan> plans() {
-    return List.of(plan);
-  }
-
-  @Override
-  public Map<String, String> aliases() {
-    return Map.of();
+  public Outline outline() {
+    return new Outline(base.outline().id(), origin, List.of(plan), Map.of(), Retention.NONE);
   }
 
   @Override
@@ -385,9 +339,8 @@ final class ArchiveSource implements RestoreSource {
   private void apply(List<StoredChunk> batch, UUID target) {
     var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
     try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-      for (var chunk :
-          readReportingDamage(
-              onDamage, () -> context.repository().chunks().read(batch, reserved))) {
+      var chunks = context.chunks();
+      for (var chunk : verifier.read(origin.collection(), () -> chunks.read(batch, reserved))) {
         for (var section : chunk.sections()) {
           var key = section.log().key();
           if (key == null

@@ -6,6 +6,7 @@ import io.sampo.storage.model.RejectedException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +29,7 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
                   .max()
                   .orElse(0);
           var verified =
-              ArchiveSource.readReportingDamage(
-                  () -> inspect(collection),
-                  () -> new ChainInspector(context).verify(chain, base, storedMillis));
+              read(collection, () -> new ChainInspector(context).verify(chain, base, storedMillis));
           if (base.problem().isPresent()) {
             // The base was recorded as damaged, but its files have returned. An inspection clears
             // that.
@@ -41,6 +40,21 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
       }
     }
     return new VerifiedContent(0, 0, 0);
+  }
+
+  /**
+   * Runs a read from the store. If it fails with an error that is not transient, which is a sign of
+   * damage, the collection's chains are inspected before it is thrown.
+   */
+  <T> T read(UUID collection, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (RejectedException e) {
+      if (!e.rejection().isTransient()) {
+        inspect(collection);
+      }
+      throw e;
+    }
   }
 
   void inspectBases() {

@@ -1,9 +1,12 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.schema.CollectionDiff;
 import java.time.Duration;
@@ -12,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * for the first base after archiving is switched on.
  */
 public record ArchiverClient(
-    ArchiveCatalog archives,
+    Catalog catalog,
+    ClusterClock clock,
     RunningArchivers archivers,
     MetadataCommandClient commands,
     PeerTasks peers,
@@ -86,8 +91,7 @@ public record ArchiverClient(
     // Add a millisecond, because a moment that a client has noted just before the request may have
     // the same time.
     var announcement =
-        ArchiveClaims.announce(
-            archives.catalog().state(), entry.uuid(), archives.nowMillis() + 1, isMetadata);
+        ArchiveClaims.announce(catalog.state(), entry.uuid(), clock.millis() + 1, isMetadata);
     return commands
         .execute(announcement, ANNOUNCEMENT_TIMEOUT)
         .exceptionally(_ -> false)
@@ -99,18 +103,23 @@ public record ArchiverClient(
    * the hour anyway.
    */
   CompletableFuture<Boolean> inspect(UUID collection) {
-    var inspected =
-        archivers
-            .archiverOf(collection)
-            .filter(peer -> peer.equals(peers.self()) || peers.canAsk(peer))
-            .map(
-                peer -> peers.ask(peer, ArchiveCalls.INSPECT, new ArchiveCalls.Inspect(collection)))
-            .orElseGet(() -> CompletableFuture.completedFuture(false));
-    return peers.scheduler().within(INSPECTION_TIMEOUT, inspected).exceptionally(_ -> false);
+    var request = new ArchiveCalls.Inspect(collection);
+    return ask(collection, ArchiveCalls.INSPECT, request, INSPECTION_TIMEOUT)
+        .exceptionally(_ -> false);
+  }
+
+  /** Calls a collection's archiver. Yields false if it has none that can be asked. */
+  private <Q> CompletableFuture<Boolean> ask(
+      UUID collection, PeerCall<Q, Boolean> call, Q request, Duration limit) {
+    return archivers
+        .archiverOf(collection)
+        .filter(peers::canAsk)
+        .map(peer -> peers.scheduler().within(limit, peers.ask(peer, call, request)))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
   private Optional<CollectionEntry> archived(String name) {
-    return archives.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
+    return catalog.state().resolve(name).filter(ArchiveClaims::isArchived);
   }
 
   /**
@@ -120,8 +129,8 @@ public record ArchiverClient(
   private CompletionStage<Boolean> flushBefore(
       String name, Supplier<CompletionStage<Boolean>> send) {
     return archived(name)
-        .<CompletionStage<Boolean>>map(entry ->
-            flush(entry, archives.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+        .<CompletionStage<Boolean>>map(
+            entry -> flush(entry, clock.millis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
         .orElseGet(send);
   }
 
@@ -148,22 +157,10 @@ public record ArchiverClient(
    * collection takes too long to wait for.
    */
   private boolean awaitBase(UUID collection) {
-    long start = peers.scheduler().nanoTime();
-    while (peers.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
-      var peer = archivers.archiverOf(collection);
-      if (peer.isPresent()
-          && peers
-              .scheduler()
-              .within(
-                  FIRST_BASE_TIMEOUT,
-                  peers.ask(
-                      peer.get(), ArchiveCalls.HAS_BASE, new ArchiveCalls.HasBase(collection)))
-              .join()) {
-        return true;
-      }
-      peers.scheduler().pause(BASE_POLL).join();
-    }
-    return false;
+    var request = new ArchiveCalls.HasBase(collection);
+    BooleanSupplier hasBase =
+        () -> ask(collection, ArchiveCalls.HAS_BASE, request, FIRST_BASE_TIMEOUT).join();
+    return peers.scheduler().pollUntil(FIRST_BASE_TIMEOUT, BASE_POLL, hasBase);
   }
 
   /**
@@ -171,17 +168,8 @@ public record ArchiverClient(
    * ends earlier.
    */
   CompletableFuture<Boolean> flush(CollectionEntry entry, long untilMillis, Duration limit) {
-    var flushed =
-        archivers
-            .archiverOf(entry.uuid())
-            .filter(peers::canAsk)
-            .map(peer ->
-                peers.ask(
-                    peer, ArchiveCalls.FLUSH, new ArchiveCalls.Flush(entry.uuid(), untilMillis)))
-            .orElseGet(() -> CompletableFuture.completedFuture(false));
-    return peers
-        .scheduler()
-        .within(limit, flushed)
+    var request = new ArchiveCalls.Flush(entry.uuid(), untilMillis);
+    return ask(entry.uuid(), ArchiveCalls.FLUSH, request, limit)
         .exceptionally(failure -> {
           LOG.warn(
               "Cannot archive the last writes to collection {}: {}",

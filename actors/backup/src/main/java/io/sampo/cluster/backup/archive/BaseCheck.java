@@ -6,7 +6,6 @@ import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +50,6 @@ record BaseCheck(Catalog catalog, ChainWriter.Checkpoint checkpoint) {
   }
 
   private static RejectedException retry(String reason) {
-    return new RejectedException(new Rejection.ShardUnavailable(reason));
+    return RejectedException.shardUnavailable(reason);
   }
 }

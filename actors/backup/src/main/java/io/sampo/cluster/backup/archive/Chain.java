@@ -241,9 +241,7 @@ record Chain(
   }
 
   Chain ended(End next) {
-    var first = Objects.requireNonNullElse(end, next);
-    return copy(
-        peer, retainSec, firstChunk, bases, first, session, aliveMillis, incident, timeline);
+    return end == null ? with(next) : this;
   }
 
   /** Returns a copy with other values for all components that can change. */

@@ -52,7 +52,7 @@ record ChainExpirer(ArchiveContext context) {
     // The chain has no base, as when backups keep failing. Only readers of the feed can use its
     // chunks, so drop those before the horizon.
     long first = chain.firstChunk();
-    for (var chunks = context.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
+    for (var chunks = context.chunks().iterate(chain, first); chunks.hasNext(); ) {
       var name = chunks.next().name();
       if (name.completeMillis() >= ArchivePolicy.horizon(chain, context.clock())) {
         break;
@@ -77,7 +77,7 @@ record ChainExpirer(ArchiveContext context) {
 
   /** Deletes the chunks and backups that a stored chain no longer lists. */
   void removeTrimmed(Chain before, Chain stored) {
-    context.repository().chunks().removeExpired(stored);
+    context.chunks().removeExpired(stored);
     removeUnusedBases(before);
   }
 

@@ -27,8 +27,7 @@ record ChainInspector(ArchiveContext context) {
             .map(base ->
                 base.with(context.backups().damageOf(base.backup(), period).orElse(null), null))
             .toList();
-    var holes =
-        context.repository().chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
+    var holes = context.chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
     return bases.stream()
         .map(base -> base.damage() == null ? base.with(null, holes.apply(base).orElse(null)) : base)
         .toList();
@@ -65,7 +64,7 @@ record ChainInspector(ArchiveContext context) {
    */
   VerifiedContent verify(Chain chain, Chain.Base base, long storedMillis) {
     long until = chain.supersededMillis(base);
-    var line = context.repository().chunks().line(chain, base.chunk(), until);
+    var line = context.chunks().line(chain, base.chunk(), until);
     var batch = new ArrayList<StoredChunk>();
     long bytes = 0;
     for (var chunk : line.chunks()) {
@@ -75,7 +74,7 @@ record ChainInspector(ArchiveContext context) {
           || batch.stream().mapToLong(StoredChunk::sizeBytes).sum() >= BATCH_BYTES
           || chunk.equals(line.chunks().getLast())) {
         try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-          context.repository().chunks().read(batch, reserved);
+          context.chunks().read(batch, reserved);
         }
         batch.clear();
       }

@@ -158,7 +158,6 @@ final class ChainWriter {
       var first = new Chunk(head.encode(), List.of(), List.of());
       var stored =
           context
-              .repository()
               .chunks()
               .add(
                   chain,
@@ -175,13 +174,13 @@ final class ChainWriter {
    */
   static Optional<ChainWriter> resume(
       ArchiveContext context, DefinitionLog definitionLog, Chain chain, long term) {
-    var chunks = context.repository().chunks().recent(chain);
+    var chunks = context.chunks().recent(chain);
     if (chunks.isEmpty()) {
       return Optional.empty();
     }
     var last = Collections.max(chunks, StoredChunk.BY_WRITER);
     try {
-      var cursor = FeedCursor.decode(context.repository().chunks().readHeader(last).cursor());
+      var cursor = FeedCursor.decode(context.chunks().readHeader(last).cursor());
       var writer = new ChainWriter(context, definitionLog, chain, term, cursor, last.name());
       writer.bytes =
           chunks.stream()
@@ -336,7 +335,6 @@ final class ChainWriter {
     int parent = last.id();
     var stored =
         context
-            .repository()
             .chunks()
             .add(chain, next, sum -> next.name(number, term, complete, sum, parent), buffer);
     last = stored.name();

@@ -5,7 +5,6 @@ import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.time.Instant;
@@ -204,9 +203,8 @@ final class ChunkRepository {
     } catch (StorageException | RejectedException e) {
       LOG.warn("Cannot mark {} as damaged: {}", chunk.path(), e.getMessage());
     }
-    return new RejectedException(
-        new Rejection.BadInput(
-            "The archived file %s cannot be used: %s".formatted(chunk.path(), cause.getMessage())));
+    return RejectedException.badInput(
+        "The archived file %s cannot be used: %s".formatted(chunk.path(), cause.getMessage()));
   }
 
   /** Deletes the files of the chunks before the chain's {@link Chain#firstChunk}. */

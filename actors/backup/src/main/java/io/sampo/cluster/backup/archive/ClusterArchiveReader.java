@@ -1,9 +1,11 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.feed.FeedArchive;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
@@ -28,15 +30,15 @@ public final class ClusterArchiveReader implements FeedArchive {
   /** The most bytes of operations in one response to another peer. */
   private static final long MAX_RESPONSE_BYTES = 1L << 20;
 
-  private final ArchiveCatalog archives;
+  private final Catalog catalog;
   private final PeerTasks peers;
   private final ArchiveReader reader;
 
   public ClusterArchiveReader(
-      ArchiveCatalog archives, ArchiveRepository repository, PeerTasks peers) {
-    this.archives = archives;
+      Catalog catalog, ClusterClock clock, ArchiveRepository repository, PeerTasks peers) {
+    this.catalog = catalog;
     this.peers = peers;
-    reader = new ArchiveReader(archives, repository);
+    reader = new ArchiveReader(catalog, clock, repository);
   }
 
   /** Starts serving other peers' reads of this peer's store. */
@@ -49,7 +51,9 @@ public final class ClusterArchiveReader implements FeedArchive {
       UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
     try {
       var found = reader.read(collection, log, known, wanted, maxBytes);
-      var peer = archives.archiverOf(collection).filter(other -> !other.equals(peers.self()));
+      var peer =
+          ArchiveClaims.holder(catalog.state(), collection)
+              .filter(other -> !other.equals(peers.self()));
       if (!found.isEmpty() || peer.isEmpty()) {
         return found;
       }
@@ -70,8 +74,7 @@ public final class ClusterArchiveReader implements FeedArchive {
         LOG.warn("Cannot read archived operations: {}", cause.getMessage());
         return List.of();
       }
-      throw new RejectedException(
-          new Rejection.ShardUnavailable("the archive cannot be read: " + cause.getMessage()));
+      throw RejectedException.shardUnavailable("the archive cannot be read: " + cause.getMessage());
     }
   }
 

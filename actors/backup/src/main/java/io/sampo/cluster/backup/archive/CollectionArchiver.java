@@ -208,10 +208,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     long startNanos = context.scheduler().nanoTime();
     flush();
     if (needsFirstBaseOfEra()) {
-      while (needsFirstBaseOfEra()
-          && context.scheduler().nanoTime() - startNanos < BASE_PATIENCE.toNanos()) {
-        context.scheduler().pause(FLUSH_PAUSE).join();
-      }
+      context.scheduler().pollUntil(BASE_PATIENCE, FLUSH_PAUSE, () -> !needsFirstBaseOfEra());
       flush();
     }
     while (isPast

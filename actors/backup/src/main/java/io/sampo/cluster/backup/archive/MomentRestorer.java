@@ -3,10 +3,8 @@ package io.sampo.cluster.backup.archive;
 import io.sampo.cluster.api.backup.ArchivesApi.Restored;
 import io.sampo.cluster.api.moment.Moment;
 import io.sampo.cluster.api.moment.MomentParser;
-import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -28,19 +26,7 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
       @Nullable String source, String at, String name, Consumer<String> warnings) {
     var moment = parseMoment(at);
     RestorePlan.requireNew(name, context.catalog().state());
-    return context
-        .async(() -> select(source, moment, name))
-        .thenCompose(selected ->
-            context
-                .peers()
-                .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
-                .thenApply(response -> {
-                  response.texts().forEach(warnings);
-                  return new Restored(
-                      selected.range().name(),
-                      Instant.ofEpochMilli(selected.request().atMillis()),
-                      name);
-                }));
+    return context.async(() -> restore(source, moment, name, warnings));
   }
 
   /** Parses a request's moment. Returns empty if it asks for the latest one. */
@@ -50,21 +36,19 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
       case Moment.Latest() -> OptionalLong.empty();
       case Moment.At(var time) -> OptionalLong.of(time.toEpochMilli());
       case Moment.Unconfirmed(var reason, var choices) ->
-          throw new RejectedException(
-              new Rejection.BadInput(
-                  "The time '%s' %s. Send the one that you mean: %s"
-                      .formatted(
-                          text,
-                          reason,
-                          choices.stream()
-                              .map(Moment.Choice::label)
-                              .collect(Collectors.joining(" or ")))));
+          throw RejectedException.badInput(
+              "The time '%s' %s. Send the one that you mean: %s"
+                  .formatted(
+                      text,
+                      reason,
+                      choices.stream()
+                          .map(Moment.Choice::label)
+                          .collect(Collectors.joining(" or "))));
     };
   }
 
-  private record Selection(StoredRange range, ArchiveCalls.RestoreMoment request) {}
-
-  private Selection select(@Nullable String source, OptionalLong moment, String target) {
+  private Restored restore(
+      @Nullable String source, OptionalLong moment, String target, Consumer<String> warnings) {
     var all = lister.outline(lister.archiving(false));
     var name =
         source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
@@ -80,8 +64,11 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
     var candidates = moment.isPresent() ? index : index.lastEras();
     long atMillis = moment.orElseGet(candidates::latest);
     var range = candidates.at(atMillis);
-    return new Selection(
-        range, new ArchiveCalls.RestoreMoment(range.collection(), range.chain(), atMillis, target));
+    var request =
+        new ArchiveCalls.RestoreMoment(range.collection(), range.chain(), atMillis, target);
+    var response = context.peers().ask(range.peer(), ArchiveCalls.RESTORE_MOMENT, request).join();
+    response.texts().forEach(warnings);
+    return new Restored(range.name(), Instant.ofEpochMilli(atMillis), target);
   }
 
   /**

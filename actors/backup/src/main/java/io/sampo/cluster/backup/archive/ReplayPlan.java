@@ -6,7 +6,6 @@ import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.VectorShape;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,10 +54,9 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
   }
 
   static RejectedException missingChunk(Chain chain, long chunk, long sinceMillis) {
-    return new RejectedException(
-        new Rejection.BadInput(
-            "The archive of collection `%s` lacks its chunk %s, with the writes after %s"
-                .formatted(chain.name(), chunk, Instant.ofEpochMilli(sinceMillis))));
+    return RejectedException.badInput(
+        "The archive of collection `%s` lacks its chunk %s, with the writes after %s"
+            .formatted(chain.name(), chunk, Instant.ofEpochMilli(sinceMillis)));
   }
 
   /** Reads the plan. Blocks. */

@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -21,13 +23,15 @@ public final class RunningArchivers {
    */
   private static final int HELD_INTERVALS = 3;
 
-  private final ArchiveCatalog archives;
+  private final Catalog catalog;
+  private final ClusterClock clock;
   private final Duration interval;
   private final Map<UUID, CollectionArchiver> byCollection = new ConcurrentHashMap<>();
   private volatile boolean isStarted;
 
-  public RunningArchivers(ArchiveCatalog archives, Duration interval) {
-    this.archives = archives;
+  public RunningArchivers(Catalog catalog, ClusterClock clock, Duration interval) {
+    this.catalog = catalog;
+    this.clock = clock;
     this.interval = interval;
   }
 
@@ -53,16 +57,15 @@ public final class RunningArchivers {
    * its shards are closed, as in recovery mode, a request would wait for an archiver in vain.
    */
   Optional<PeerId> archiverOf(UUID collection) {
-    return isStarted ? archives.archiverOf(collection) : Optional.empty();
+    return isStarted ? ArchiveClaims.holder(catalog.state(), collection) : Optional.empty();
   }
 
   /** Returns the time from which a replica's operations may not be archived yet. Never blocks. */
   public Optional<Instant> unarchivedSince(ReplicaId replica) {
-    if (archives.archived(replica.collection()).isEmpty()) {
+    if (ArchiveClaims.archived(catalog.state(), replica.collection()).isEmpty()) {
       return Optional.empty();
     }
-    var recent =
-        Instant.ofEpochMilli(archives.nowMillis()).minus(interval.multipliedBy(HELD_INTERVALS));
+    var recent = Instant.ofEpochMilli(clock.millis()).minus(interval.multipliedBy(HELD_INTERVALS));
     return Optional.ofNullable(byCollection.get(replica.collection()))
         .map(CollectionArchiver::unarchivedSince)
         .or(() -> Optional.of(isStarted ? recent : Instant.EPOCH));

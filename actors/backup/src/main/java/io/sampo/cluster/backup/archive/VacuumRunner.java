@@ -6,7 +6,6 @@ import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.Optional;
@@ -76,11 +75,9 @@ final class VacuumRunner {
    */
   private void requireRoom(Chain.Base base) {
     if (!context.repository().hasRoom(base.sizeBytes())) {
-      throw new RejectedException(
-          new Rejection.InsufficientStorage(
-              "deleted data stay in the archive, because the disk of storage.snapshots_path has no"
-                  + " room for a second copy of the collection (%d bytes)"
-                      .formatted(base.sizeBytes())));
+      throw RejectedException.insufficientStorage(
+          "deleted data stay in the archive, because the disk of storage.snapshots_path has no"
+              + " room for a second copy of the collection (%d bytes)".formatted(base.sizeBytes()));
     }
   }
 
@@ -106,7 +103,7 @@ final class VacuumRunner {
             .flatMap(Optional::stream)
             .toList();
     if (!errors.isEmpty()) {
-      throw new RejectedException(new Rejection.ShardUnavailable(errors.getFirst()));
+      throw RejectedException.shardUnavailable(errors.getFirst());
     }
     commit(new ArchiveClaims.Vacuum(current.startedMillis(), context.nowMillis()));
   }

@@ -7,15 +7,13 @@ import io.sampo.cluster.backup.snapshot.ReplicaFilePinner.PinnedShard;
 import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.backup.snapshot.ShardCapture.Capture;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
-import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,13 +35,11 @@ import org.slf4j.LoggerFactory;
  * {@link ShardCapture}, and publishes the descriptor last. Methods block.
  */
 record BackupCreator(
-    Catalog catalog,
+    BackupContext context,
     ShardCapture captures,
     BackupRepository repository,
     BackupSweeper sweeper,
-    BackupUploader uploader,
-    PeerTasks peers,
-    InstantSource clock) {
+    BackupUploader uploader) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
 
   /** A run of a schedule, with its {@link StoredBackup.Origin#sequence} and session. */
@@ -71,7 +67,7 @@ record BackupCreator(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
     Consumer<BackupDescriptor> checkAll =
         descriptor -> {
-          if (catalog.state().collection(entry.uuid()).isEmpty()) {
+          if (context.state().collection(entry.uuid()).isEmpty()) {
             throw new RejectedException(Rejection.NotFound.collection(entry.name()));
           }
           check.accept(descriptor.collections().getFirst().versionVectors());
@@ -98,7 +94,7 @@ record BackupCreator(
   /** The attempts at one backup. A later one shares the files that the earlier ones have stored. */
   private final class Creation {
     private final Purpose purpose;
-    private final long startedMillis = clock.millis();
+    private final long startedMillis = context.clock().millis();
 
     /**
      * The sizes, by key, of the files that an attempt has set out to store, and no descriptor
@@ -132,7 +128,7 @@ record BackupCreator(
       var schedule = purpose.run().map(ScheduledRun::schedule);
       return new StoredBackup.Origin(
           startedMillis,
-          clock.millis(),
+          context.clock().millis(),
           schedule.map(StoredBackupSchedule::name).orElse(null),
           schedule.map(stored -> stored.definition().id()).orElse(null),
           purpose.archive(),
@@ -151,16 +147,15 @@ record BackupCreator(
       var stored = stored(keys);
       // Guards against deletions that ignore pending backups, such as those of an earlier release.
       if (stored.size() < keys.size()) {
-        throw new RejectedException(
-            new Rejection.Unavailable(
-                "files of the backup have disappeared from the store; try again"));
+        throw RejectedException.unavailable(
+            "files of the backup have disappeared from the store; try again");
       }
       long addedBytes = keys.stream().mapToLong(key -> added.getOrDefault(key, 0L)).sum();
       added.keySet().removeAll(keys);
       return repository.publish(
           descriptor.completed(addedBytes, PoolVerifier.tagsOf(stored)),
-          peers.self(),
-          clock.instant(),
+          context.self(),
+          context.clock().instant(),
           pending);
     }
 
@@ -194,7 +189,7 @@ record BackupCreator(
         manifests.put(
             id.value(), new String(shards.next().files().manifest(), StandardCharsets.UTF_8));
       }
-      collections.add(new CollectionBackup(part.content(catalog.state()), manifests));
+      collections.add(new CollectionBackup(part.content(context.state()), manifests));
     }
     var descriptor =
         new BackupDescriptor(
@@ -203,7 +198,7 @@ record BackupCreator(
             bytes,
             0,
             collections,
-            catalog.state().aliases(),
+            context.state().aliases(),
             origin,
             List.of());
     return descriptor.only(descriptor.collectionNames());

@@ -213,11 +213,11 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
   }
 
   static RejectedException notFound(String backup) {
-    return new RejectedException(new Rejection.NotFound("Backup " + backup + " not found"));
+    return RejectedException.notFound("Backup " + backup + " not found");
   }
 
   static RejectedException broken(String backup, BadSnapshotException cause) {
-    return new RejectedException(new Rejection.BadInput(unusable(backup) + cause.getMessage()));
+    return RejectedException.badInput(unusable(backup) + cause.getMessage());
   }
 
   /** Recognizes a {@link #broken} error, also from another peer, which sends only its text. */

@@ -6,8 +6,8 @@ import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.restore.RestoreTarget;
 import io.sampo.cluster.backup.snapshot.SnapshotHeaderValidator;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.runtime.Futures;
@@ -17,9 +17,9 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import java.lang.annotation.Retention;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -45,9 +44,9 @@ public final class BackupSource implements RestoreSource {
   private final UUID id;
   private final RestoreEntry.Source.Backup backup;
   private final BackupStaging staging;
+  private final BackupContext context;
   private final PeerTasks peers;
-  private final Optional<Catalog> catalog;
-  private final Executor waits;
+  private final boolean restores;
   private final Runnable onDamage;
   private final AtomicBoolean hasReported = new AtomicBoolean();
   private final BackupDescriptor descriptor;
@@ -58,24 +57,23 @@ public final class BackupSource implements RestoreSource {
   /**
    * Reads the backup's descriptor.
    *
-   * @param catalog empty for a verification, whose shards are deleted once they are validated
-   * @param waits runs tasks that wait for other peers
+   * @param restores false for a verification, whose shards are deleted once they are validated
    * @param onDamage runs before the first error that is due to the backup's files
    */
   BackupSource(
+      BackupContext context,
+      BackupStaging staging,
       UUID id,
       RestoreEntry.Source.Backup backup,
-      BackupStaging staging,
-      Optional<Catalog> catalog,
-      Executor waits,
+      boolean restores,
       Runnable onDamage) {
-    this.onDamage = onDamage;
+    this.context = context;
+    this.staging = staging;
     this.id = id;
     this.backup = backup;
-    this.staging = staging;
-    this.peers = staging.peers();
-    this.catalog = catalog;
-    this.waits = waits;
+    this.restores = restores;
+    this.onDamage = onDamage;
+    peers = context.peers();
     try {
       descriptor = read(staging.repository(), backup.name(), backup.collections());
       SnapshotHeaderValidator.check(descriptor.header());
@@ -121,8 +119,7 @@ public final class BackupSource implements RestoreSource {
     var contained = descriptor.collectionNames();
     for (var name : named) {
       if (!contained.contains(name)) {
-        throw new RejectedException(
-            new Rejection.NotFound("Backup %s has no collection %s".formatted(backup, name)));
+        throw RejectedException.notFound("Backup %s has no collection %s".formatted(backup, name));
       }
     }
     return descriptor.only(named.isEmpty() ? contained : named);
@@ -131,11 +128,7 @@ public final class BackupSource implements RestoreSource {
   /** Makes the checks that need no download, and returns what the backup holds. */
   public VerifiedContent check() {
     try {
-      var state =
-          catalog
-              .filter(_ -> backup.target() == null)
-              .map(Catalog::state)
-              .orElse(CatalogState.EMPTY);
+      var state = restores && backup.target() == null ? context.state() : CatalogState.EMPTY;
       RestorePlan.check(new SnapshotScope.OfNode(), descriptor.header(), state, true);
     } catch (BadSnapshotException e) {
       throw BackupRepository.broken(backup.name(), e);
@@ -175,23 +168,9 @@ public final class BackupSource implements RestoreSource {
   }
 
   @Override
-  public UUID id() {
-    return id;
-  }
-
-  @Override
-  public RestoreEntry.Source origin() {
-    return backup;
-  }
-
-  @Override
-  public List<RestorePlan> plans() {
-    return plans;
-  }
-
-  @Override
-  public Map<String, String> aliases() {
-    return backup.target() == null ? descriptor.aliases() : Map.of();
+  public Outline outline() {
+    Map<String, String> aliases = backup.target() == null ? descriptor.aliases() : Map.of();
+    return new Outline(id, backup, plans, aliases, Retention.NONE);
   }
 
   @Override
@@ -206,7 +185,7 @@ public final class BackupSource implements RestoreSource {
     var downloads = new ArrayList<CompletableFuture<Void>>();
     for (int i = done; i < end; i++) {
       var shard = shards.get(i);
-      var suitable = likelyReaders(shard).orElse(candidates);
+      var suitable = restores ? likelyReaders(shard).orElse(candidates) : candidates;
       var peer = suitable.isEmpty() ? peers.self() : suitable.get(i % suitable.size());
       stagedOn.put(shard, peer);
       downloads.add(stage(peer, shard));
@@ -218,11 +197,12 @@ public final class BackupSource implements RestoreSource {
   /** Returns the peers that are likely to need the shard's files, to avoid a second download. */
   private Optional<List<PeerId>> likelyReaders(StoredShard shard) {
     var plan = plans.get(shard.place());
-    if (catalog.isPresent() && plan.content().foreignPoints()) {
+    if (plan.content().foreignPoints()) {
       return Optional.of(List.of(peers.self()));
     }
-    return catalog
-        .flatMap(known -> known.state().resolve(plan.collection()))
+    return context
+        .state()
+        .resolve(plan.collection())
         .map(entry -> entry.shards().get(shard.id()))
         .map(
             replicas -> replicas.keySet().stream().map(PeerId::new).filter(peers::canAsk).toList());
@@ -292,7 +272,7 @@ public final class BackupSource implements RestoreSource {
 
   private CompletableFuture<Void> stage(PeerId peer, StoredShard shard) {
     return peers
-        .ask(peer, BackupCalls.STAGE, new BackupCalls.Stage(shard, catalog.isPresent()))
+        .ask(peer, BackupCalls.STAGE, new BackupCalls.Stage(shard, restores))
         .handleAsync(
             (damaged, failure) -> {
               if (failure != null) {
@@ -309,7 +289,7 @@ public final class BackupSource implements RestoreSource {
               }
               return null;
             },
-            waits);
+            context.shortTasks());
   }
 
   /**

@@ -5,8 +5,7 @@ import io.sampo.cluster.backup.incremental.BackupCalls.StoredShard;
 import io.sampo.cluster.backup.restore.ExtractedShardsDirectory;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.SnapshotStore;
-import io.sampo.cluster.backup.store.TemporaryFiles;
-import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -17,7 +16,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,8 +28,7 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** Downloads shards of a backup to this peer and validates them. Methods block. */
-record BackupStaging(
-    BackupRepository repository, PeerTasks peers, TemporaryFiles temporary, MemoryBudget memory) {
+record BackupStaging(BackupContext context, BackupRepository repository) {
   private static final Disk DISK = LocalDisk.INSTANCE;
   private static final int CHUNK_BYTES = 256 << 10;
 
@@ -39,7 +36,8 @@ record BackupStaging(
   private static final Duration STAGING_TIMEOUT = Duration.ofDays(1);
 
   Path folder(StoredShard shard) {
-    return temporary
+    return context
+        .temporary()
         .of(shard.operation())
         .resolve(SnapshotHeader.folder(shard.place(), shard.id()));
   }
@@ -52,13 +50,13 @@ record BackupStaging(
       return new DamagedFiles(List.of());
     }
     var operation = shard.operation();
-    if (retain && !DISK.exists(temporary.of(operation))) {
-      peers
+    if (retain && !DISK.exists(context.temporary().of(operation))) {
+      context
           .scheduler()
           .later(STAGING_TIMEOUT, Thread::startVirtualThread, () -> discard(operation));
     }
-    try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
-      var extracted = new ExtractedShardsDirectory(temporary.of(operation), reserved);
+    try (var reserved = context.memory().open(MemoryBudget.Use.REQUEST)) {
+      var extracted = new ExtractedShardsDirectory(context.temporary().of(operation), reserved);
       var manifest = BackupDescriptor.CollectionBackup.bytes(shard.manifest());
       try (var image = extracted.read(() -> ShardImage.open(folder, manifest))) {
         requireSpace(folder, image.missingBytes());
@@ -83,13 +81,13 @@ record BackupStaging(
   }
 
   void discard(UUID operation) {
-    DISK.delete(temporary.of(operation));
+    DISK.delete(context.temporary().of(operation));
   }
 
   private void requireSpace(Path folder, long bytes) {
     if (!DiskBudget.of(folder).hasRoom(DiskBudget.Use.BULK, bytes)) {
-      throw new RejectedException(
-          new Rejection.InsufficientStorage("the backup does not fit on peer " + peers.self()));
+      throw RejectedException.insufficientStorage(
+          "the backup does not fit on peer " + context.self());
     }
   }
 
@@ -114,7 +112,7 @@ record BackupStaging(
           new BackupCalls.ReadChunk(
               shard.pool(), UUID.fromString(key), rest.offsetBytes(), CHUNK_BYTES);
       return new ByteArrayInputStream(
-          peers.ask(shard.source(), BackupCalls.READ_CHUNK, request).join());
+          context.peers().ask(shard.source(), BackupCalls.READ_CHUNK, request).join());
     });
   }
 

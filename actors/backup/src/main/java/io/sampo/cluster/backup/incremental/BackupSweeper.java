@@ -6,7 +6,6 @@ import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,10 +122,9 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
       } else if (++failures < MAX_ATTEMPTS) {
         scheduler.pause(BACKOFF.after(failures)).join();
       } else {
-        throw new RejectedException(
-            new Rejection.Unavailable(
-                "%s is deleted, but the store keeps failing to delete its files; the next deletion of a backup removes them"
-                    .formatted(deleted)));
+        throw RejectedException.unavailable(
+            "%s is deleted, but the store keeps failing to delete its files; the next deletion of a backup removes them"
+                .formatted(deleted));
       }
     }
   }

@@ -9,7 +9,6 @@ import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -56,10 +55,9 @@ record BackupUploader(
     if (bytes > 0
         && repository.isLocal()
         && !DiskBudget.of(repository.temporary().folder()).hasRoom(DiskBudget.Use.BULK, bytes)) {
-      throw new RejectedException(
-          new Rejection.InsufficientStorage(
-              "the backup's %d new bytes do not fit in storage.snapshots_path of peer %s"
-                  .formatted(bytes, peers.self())));
+      throw RejectedException.insufficientStorage(
+          "the backup's %d new bytes do not fit in storage.snapshots_path of peer %s"
+              .formatted(bytes, peers.self()));
     }
   }
 

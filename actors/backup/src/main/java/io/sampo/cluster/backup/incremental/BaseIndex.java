@@ -30,19 +30,9 @@ final class BaseIndex {
   private @Nullable Inventory inventory;
 
   /** What a descriptor says, in eight bytes per file of a base, and eight per object. */
-  private static final class Entry {
-    final @Nullable UUID archive;
-    final long[] files;
-    final long[] verifiedTags;
-    final boolean isReadable;
-
-    Entry(@Nullable UUID archive, long[] files, long[] verifiedTags, boolean isReadable) {
-      this.archive = archive;
-      this.files = files;
-      this.verifiedTags = verifiedTags;
-      this.isReadable = isReadable;
-    }
-  }
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Entry(
+      @Nullable UUID archive, long[] files, long[] verifiedTags, boolean isReadable) {}
 
   /** The backups that the store had in a period, with their damage. */
   private record Inventory(long period, Map<String, Optional<BaseDamage>> backups) {}
@@ -55,7 +45,7 @@ final class BaseIndex {
   synchronized Map<String, Instant> basesOf(UUID collection) {
     list(Set.of());
     return entries.entrySet().stream()
-        .filter(entry -> collection.equals(entry.getValue().archive))
+        .filter(entry -> collection.equals(entry.getValue().archive()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toMap(BackupRepository::nameOf, StoredFile::written));
   }
@@ -87,7 +77,7 @@ final class BaseIndex {
   }
 
   private void removeVerified(Set<Long> tags) {
-    entries.values().forEach(entry -> Arrays.stream(entry.verifiedTags).forEach(tags::remove));
+    entries.values().forEach(entry -> Arrays.stream(entry.verifiedTags()).forEach(tags::remove));
   }
 
   /** Makes the next {@link #damageOf} examine the store. */
@@ -118,13 +108,13 @@ final class BaseIndex {
 
   private static Optional<BaseDamage> damage(
       String name, Entry entry, Set<String> marked, long[] stored) {
-    if (!entry.isReadable) {
+    if (!entry.isReadable()) {
       return damage(name, "cannot be read", true);
     }
     if (marked.contains(name)) {
       return damage(name, "has a damaged shard", false);
     }
-    return Arrays.stream(entry.files).allMatch(file -> Arrays.binarySearch(stored, file) >= 0)
+    return Arrays.stream(entry.files()).allMatch(file -> Arrays.binarySearch(stored, file) >= 0)
         ? Optional.empty()
         : damage(name, "has a missing or damaged file", false);
   }
@@ -156,12 +146,8 @@ final class BaseIndex {
               : descriptor.files().stream()
                   .mapToLong(one -> fingerprint(one.key(), one.extent().lengthBytes()))
                   .toArray();
-      return Optional.of(
-          new Entry(
-              archive,
-              files,
-              descriptor.verifiedTags().stream().mapToLong(Long::longValue).toArray(),
-              true));
+      long[] tags = descriptor.verifiedTags().stream().mapToLong(Long::longValue).toArray();
+      return Optional.of(new Entry(archive, files, tags, true));
     } catch (BadSnapshotException _) {
       return Optional.of(new Entry(null, new long[0], new long[0], false));
     }

@@ -3,20 +3,18 @@ package io.sampo.cluster.backup.incremental;
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
-import io.sampo.runtime.ClusterClock;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +28,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -47,25 +44,7 @@ public final class LocalBackups {
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LINK_RETRY_PAUSE = Duration.ofMinutes(1);
 
-  /**
-   * The services of this peer.
-   *
-   * @param shortTasks the executor for short tasks such as listing
-   * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
-   * @param longTasks the executor for whole backups
-   */
-  public record Dependencies(
-      Catalog catalog,
-      MetadataCommandClient commands,
-      PeerTasks peers,
-      BackupRepository repository,
-      ClusterClock clock,
-      Supplier<UUID> ids,
-      Executor shortTasks,
-      Executor fileTasks,
-      Executor longTasks) {}
-
-  private final Dependencies dependencies;
+  private final BackupContext context;
   private final BackupRepository repository;
   private final PeerTasks peers;
   private final BackupSweeper sweeper;
@@ -87,31 +66,27 @@ public final class LocalBackups {
 
   private volatile boolean isRetired;
 
-  public LocalBackups(Dependencies dependencies, ShardCapture captures) {
-    this.dependencies = dependencies;
-    repository = dependencies.repository();
-    peers = dependencies.peers();
-    sweeper = new BackupSweeper(repository, peers.scheduler(), dependencies.ids());
-    staging = new BackupStaging(repository, peers, repository.temporary(), repository.memory());
+  public LocalBackups(BackupContext context, ShardCapture captures) {
+    this.context = context;
+    repository = new BackupRepository(context.store(), context.temporary(), context.memory());
+    peers = context.peers();
+    sweeper = new BackupSweeper(repository, peers.scheduler(), context.ids());
+    staging = new BackupStaging(context, repository);
     bases = new BaseIndex(repository);
     verifier = new PoolVerifier(repository, bases);
     links = new LinkReplacer(repository);
-    uploader = new BackupUploader(repository, verifier, links, peers, captures.pinner().frozen());
-    creator =
-        new BackupCreator(
-            dependencies.catalog(),
-            captures,
-            repository,
-            sweeper,
-            uploader,
-            peers,
-            dependencies.clock());
+    uploader = new BackupUploader(repository, verifier, links, peers, context.files().frozen());
+    creator = new BackupCreator(context, captures, repository, sweeper, uploader);
+  }
+
+  BackupRepository repository() {
+    return repository;
   }
 
   /** Starts replacing the hard links of earlier releases, and repeats that while any remain. */
   public void replaceLinks(IssueRegistry issues) {
     var _ =
-        CompletableFuture.supplyAsync(links::replaceAll, dependencies.fileTasks())
+        CompletableFuture.supplyAsync(links::replaceAll, context.fileTasks())
             .whenComplete((remaining, failure) -> {
               if (failure == null) {
                 issues.setLinkedBackups(remaining);
@@ -127,8 +102,9 @@ public final class LocalBackups {
   }
 
   /** Starts serving the calls that concern only this peer's store and replicas. */
-  public void serve(SoleReplicaFiles files, StoreCopier copier) {
-    var shortTasks = dependencies.shortTasks();
+  public void serve(StoreCopier copier) {
+    var shortTasks = context.shortTasks();
+    var client = peers.client();
     peers.serve(
         BackupCalls.LIST,
         shortTasks,
@@ -138,34 +114,27 @@ public final class LocalBackups {
           return new BackupCalls.Listing(backups, warnings);
         });
     peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
-    peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> dependencies.catalog().state().index());
+    peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> context.state().index());
     peers.serve(
         BackupCalls.UPLOAD,
-        dependencies.fileTasks(),
+        context.fileTasks(),
         upload -> sweeper.isPending(upload.pending()) && uploader.upload(upload));
-    peers
-        .client()
-        .serve(
-            BackupCalls.FIND_DAMAGED,
-            find ->
-                exclusively(() ->
-                    new BackupCalls.DamagedBackups(
-                        verifier.findDamaged(find.backups(), find.fresh()))));
+    client.serve(
+        BackupCalls.FIND_DAMAGED,
+        find ->
+            exclusively(() ->
+                new BackupCalls.DamagedBackups(
+                    verifier.findDamaged(find.backups(), find.fresh()))));
     peers.serve(BackupCalls.READ_CHUNK, shortTasks, staging::read);
     peers.serveAction(
         BackupCalls.DISCARD, shortTasks, discard -> staging.discard(discard.operation()));
-    peers
-        .client()
-        .serve(BackupCalls.EXPIRE, expire -> runExclusively(() -> expire(expire.backup())));
+    client.serve(BackupCalls.EXPIRE, expire -> runExclusively(() -> expire(expire.backup())));
     // In turn with the sweeps, which delete the data files whose descriptors have not arrived yet.
-    peers
-        .client()
-        .serve(
-            BackupCalls.OFFER,
-            offer -> exclusively(() -> copier.select(offer, repository.isLocal())));
-    peers.serveAction(BackupCalls.PIECE, dependencies.fileTasks(), copier::receive);
-    peers.client().serve(BackupCalls.STAGE, this::stage);
-    peers.client().serve(BackupCalls.INSTALL, install -> install(install, files));
+    client.serve(
+        BackupCalls.OFFER, offer -> exclusively(() -> copier.select(offer, repository.isLocal())));
+    peers.serveAction(BackupCalls.PIECE, context.fileTasks(), copier::receive);
+    client.serve(BackupCalls.STAGE, this::stage);
+    peers.serve(BackupCalls.INSTALL, shortTasks, this::install);
   }
 
   private CompletionStage<BackupCalls.DamagedFiles> stage(BackupCalls.Stage request) {
@@ -173,27 +142,23 @@ public final class LocalBackups {
         staging.folder(request.shard()),
         () ->
             CompletableFuture.supplyAsync(
-                () -> staging.stage(request.shard(), request.retain()), dependencies.fileTasks()));
+                () -> staging.stage(request.shard(), request.retain()), context.fileTasks()));
   }
 
-  private CompletionStage<Boolean> install(BackupCalls.Install request, SoleReplicaFiles files) {
+  private boolean install(BackupCalls.Install request) {
     var target = new ReplicaId(request.collection(), request.target());
     long index = request.catalogIndex();
-    return dependencies
-        .catalog()
-        .await(index, CATALOG_TIMEOUT)
-        .thenApplyAsync(
-            _ -> files.replace(target, staging.folder(request.shard()), request.keepsKeys(), index),
-            dependencies.shortTasks());
+    Futures.join(context.catalog().await(index, CATALOG_TIMEOUT));
+    var files = new SoleReplicaFiles(context);
+    return files.replace(target, staging.folder(request.shard()), request.keepsKeys(), index);
   }
 
   CompletionStage<StoredBackup> create(
       List<String> collections, Optional<BackupCreator.ScheduledRun> run) {
     return exclusively(() -> {
       if (isRetired) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable(
-                "peer " + peers.self() + " is leaving; take the backup on another"));
+        throw RejectedException.shardUnavailable(
+            "peer " + peers.self() + " is leaving; take the backup on another");
       }
       return creator.create(collections, run);
     });
@@ -221,25 +186,13 @@ public final class LocalBackups {
    * @param onDamage runs before the first error that is due to the backup's files
    */
   public BackupSource open(UUID job, RestoreEntry.Source.Backup backup, Runnable onDamage) {
-    return new BackupSource(
-        job,
-        backup,
-        staging,
-        Optional.of(dependencies.catalog()),
-        dependencies.shortTasks(),
-        onDamage);
+    return new BackupSource(context, staging, job, backup, true, onDamage);
   }
 
   /** Opens a whole backup, whose shards are deleted again once they are validated. Blocks. */
   BackupSource openToVerify(String backup, Runnable onDamage) {
     var all = new RestoreEntry.Source.Backup(backup, List.of(), null);
-    return new BackupSource(
-        dependencies.ids().get(),
-        all,
-        staging,
-        Optional.empty(),
-        dependencies.shortTasks(),
-        onDamage);
+    return new BackupSource(context, staging, context.ids().get(), all, false, onDamage);
   }
 
   /** Deletes a backup. Call it only within {@link #exclusively}. */
@@ -323,7 +276,7 @@ public final class LocalBackups {
   }
 
   Stream<RestoreEntry> restoresOf(String backup) {
-    return dependencies.catalog().state().collections().values().stream()
+    return context.state().collections().values().stream()
         .flatMap(entry -> Stream.ofNullable(entry.restore()))
         .filter(restore ->
             restore.job().source() instanceof RestoreEntry.Source.Backup source
@@ -332,42 +285,38 @@ public final class LocalBackups {
 
   /** Finds a live peer whose store has the backup. */
   public CompletionStage<Optional<PeerId>> find(String backup) {
-    return CompletableFuture.supplyAsync(
-            () -> Optional.of(locate(backup)), dependencies.shortTasks())
-        .exceptionally(_ -> Optional.empty());
+    return context.async(() -> Optional.of(locate(backup))).exceptionally(_ -> Optional.empty());
   }
 
   /** Tells whether any store has the backup; empty if a silent peer may have it. Blocks. */
   public Optional<Boolean> exists(String backup) {
-    if (repository.find(backup).isPresent()) {
-      return Optional.of(true);
-    }
-    var responses = peers.askOthers(BackupCalls.HAS, new BackupCalls.Has(backup));
+    var responses = askWhoHas(backup);
     return Optional.of(responses.byPeer().containsValue(true))
         .filter(found -> found || responses.missing().isEmpty());
   }
 
   /** Returns a peer whose store has the backup, preferably this one. Blocks. */
   PeerId locate(String backup) {
-    if (repository.find(backup).isPresent()) {
-      return peers.self();
+    var responses = askWhoHas(backup);
+    for (var response : responses.byPeer().entrySet()) {
+      if (response.getValue()) {
+        return response.getKey();
+      }
     }
-    var responses = peers.askOthers(BackupCalls.HAS, new BackupCalls.Has(backup));
-    return responses.byPeer().entrySet().stream()
-        .filter(Map.Entry::getValue)
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElseThrow(() ->
-            responses.missing().isEmpty()
-                ? BackupRepository.notFound(backup)
-                : new RejectedException(
-                    new Rejection.NotFound(
-                        "Backup %s not found; the peers %s are down"
-                            .formatted(backup, responses.missing()))));
+    throw responses.missing().isEmpty()
+        ? BackupRepository.notFound(backup)
+        : RejectedException.notFound(
+            "Backup %s not found; the peers %s are down".formatted(backup, responses.missing()));
+  }
+
+  private PeerClient.Responses<Boolean> askWhoHas(String backup) {
+    return repository.find(backup).isPresent()
+        ? new PeerClient.Responses<>(Map.of(peers.self(), true), List.of())
+        : peers.askOthers(BackupCalls.HAS, new BackupCalls.Has(backup));
   }
 
   <T> CompletionStage<T> exclusively(Supplier<T> work) {
-    return turns.take(this, () -> CompletableFuture.supplyAsync(work, dependencies.longTasks()));
+    return turns.take(this, () -> CompletableFuture.supplyAsync(work, context.longTasks()));
   }
 
   CompletionStage<Boolean> runExclusively(Runnable work) {

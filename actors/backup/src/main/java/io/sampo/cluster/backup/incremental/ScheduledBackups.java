@@ -1,8 +1,13 @@
 package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.schedule.BackupScheduler;
+import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
+import io.sampo.cluster.backup.task.BackupContext;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.runtime.ClusterClock;
+import io.sampo.runtime.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,18 +17,55 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps of a scheduled run: create, verify, and apply the retention. */
-public record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
+/**
+ * The steps of a scheduled run: create, verify, and apply the retention.
+ *
+ * @param session stands for this process in {@link ScheduleSessions}
+ */
+public record ScheduledBackups(
+    BackupContext context, BackupService backups, LocalBackups local, UUID session)
+    implements BackupScheduler.Steps {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
 
   @Override
   public CompletionStage<String> backUp(StoredBackupSchedule stored) {
-    var created = backups.create(stored).thenApply(StoredBackup::name);
+    var created = context.async(() -> create(stored).name());
     return stored.schedule().verify() ? created.thenCompose(this::verified) : created;
+  }
+
+  private StoredBackup create(StoredBackupSchedule stored) {
+    var all = backups.listStored(_ -> {});
+    var state = context.state();
+    long sequence = nextSequence(all, stored.definition().id(), state.index());
+    var listed =
+        all.stream()
+            .flatMap(backup ->
+                Optional.ofNullable(backup.origin()).map(StoredBackup.Origin::session).stream())
+            .collect(Collectors.toSet());
+    var sessions = ScheduleSessions.of(state, stored.name()).with(session, sequence, listed);
+    Futures.join(context.commands().execute(sessions.toCommand(stored.name()), null));
+    var run = new BackupCreator.ScheduledRun(stored, sequence, session);
+    return Futures.join(local.create(collectionsOf(stored), Optional.of(run)));
+  }
+
+  /**
+   * Returns the collections of a run, or none for all. One that waits for further snapshots is new
+   * and may wait for ever, so it must not stop the backups of all others.
+   */
+  private List<String> collectionsOf(StoredBackupSchedule stored) {
+    var named = stored.schedule().collections();
+    var all = context.state().collections().values();
+    var whole =
+        all.stream()
+            .filter(entry -> RestoreRules.missing(entry).isEmpty())
+            .map(CollectionEntry::name)
+            .toList();
+    return named.isEmpty() && whole.size() < all.size() ? whole : named;
   }
 
   /** Deletes a backup whose verification fails, so that it never displaces a good one. */
@@ -40,31 +82,41 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
 
   @Override
   public CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
-    return backups
-        .listOwn(stored)
-        .thenCompose(all -> findExpired(all, stored.definition(), newest))
-        .thenCompose(expired -> {
-          CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
-          for (var name : expired) {
-            deleted = deleted.thenCompose(_ -> backups.expire(name));
+    return CompletableFuture.runAsync(
+        () -> {
+          for (var name : findExpired(stored, newest)) {
+            backups.route(name, BackupCalls.EXPIRE, new BackupCalls.Expire(name));
           }
-          return deleted.thenAccept(_ -> {});
-        });
+        },
+        context.shortTasks());
   }
 
   /** Checks the schedule's backups first, unless none would expire even if all are good. */
-  private CompletionStage<List<String>> findExpired(
-      List<StoredBackup> all, StoredBackupSchedule.Definition definition, String newest) {
-    if (expired(all, definition, newest, Set.of(), backups.clock()).isEmpty()) {
-      return CompletableFuture.completedStage(List.of());
+  private List<String> findExpired(StoredBackupSchedule stored, String newest) {
+    // Leave out the backups that the same schedule has taken in a copy of this cluster.
+    var sessions = ScheduleSessions.of(context.state(), stored.name());
+    var all =
+        backups.listStored(_ -> {}).stream().filter(one -> !one.isForeignTo(sessions)).toList();
+    var definition = stored.definition();
+    if (expired(all, definition, newest, Set.of(), context.clock()).isEmpty()) {
+      return List.of();
     }
-    return backups
-        .findDamaged(own(all, definition.id()).map(StoredBackup::name).toList(), newest)
-        .thenApply(damaged -> {
-          damaged.forEach(
-              name -> LOG.warn("Backup {} is damaged, and does not count for keep_last", name));
-          return expired(all, definition, newest, damaged, backups.clock());
-        });
+    var damaged = findDamaged(own(all, definition.id()).map(StoredBackup::name), newest);
+    damaged.forEach(
+        name -> LOG.warn("Backup {} is damaged, and does not count for keep_last", name));
+    return expired(all, definition, newest, damaged, context.clock());
+  }
+
+  /** Returns those of the backups that cannot be restored. All stores check theirs at once. */
+  private Set<String> findDamaged(Stream<String> names, String fresh) {
+    var checks = new ArrayList<CompletableFuture<BackupCalls.DamagedBackups>>();
+    for (var store : names.collect(Collectors.groupingBy(local::locate)).entrySet()) {
+      var request = new BackupCalls.FindDamaged(store.getValue(), fresh);
+      checks.add(context.peers().ask(store.getKey(), BackupCalls.FIND_DAMAGED, request));
+    }
+    return checks.stream()
+        .flatMap(check -> check.join().names().stream())
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -105,7 +157,7 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
     }
     long horizon = clock.horizonMillis(interval.multipliedBy(keepLast));
     return byDate.stream()
-        .filter(backup -> BackupService.takenMillis(backup) < horizon)
+        .filter(backup -> backup.takenMillis() < horizon)
         .map(StoredBackup::name)
         .filter(surplus::contains)
         .toList();

@@ -15,7 +15,6 @@ import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -175,8 +174,7 @@ public record StoreCopier(Path root, TemporaryFiles temporary, PeerTasks peers) 
     var draft = temporary.of(new UUID(0, offer.sender().value()));
     try (var out = piece.offsetBytes() == 0 ? DISK.create(draft) : DISK.open(draft)) {
       if (out.size() != piece.offsetBytes() || !peers.candidates().contains(peers.self())) {
-        throw new RejectedException(
-            new Rejection.Unavailable("peer " + peers.self() + " has broken off the copy"));
+        throw RejectedException.unavailable("peer " + peers.self() + " has broken off the copy");
       }
       out.write(ByteBuffer.wrap(piece.bytes()), piece.offsetBytes());
     } catch (RuntimeException e) {

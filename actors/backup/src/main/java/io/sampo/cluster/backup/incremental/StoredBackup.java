@@ -56,11 +56,16 @@ public record StoredBackup(
         && !own.contains(origin.session(), origin.sequence());
   }
 
+  /** Prefers the time in the descriptor, because copying a store changes the times of its files. */
+  long takenMillis() {
+    return origin == null ? createdMillis : origin.capturedMillis();
+  }
+
   /** Describes the backup for clients. */
   BackupsApi.Backup describe() {
     return new BackupsApi.Backup(
         name,
-        SECOND.format(Instant.ofEpochMilli(BackupService.takenMillis(this))),
+        SECOND.format(Instant.ofEpochMilli(takenMillis())),
         collections,
         sizeBytes,
         addedBytes,

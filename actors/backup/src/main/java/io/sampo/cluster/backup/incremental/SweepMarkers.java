@@ -4,7 +4,6 @@ import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -62,10 +61,9 @@ record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
           Duration.between(Collections.max(List.of(storeTime, marker.written())), expiry);
       while (since(start).compareTo(lifetime) < 0 && covers(marker, keys)) {
         if (since(start).compareTo(MAX_WAIT) >= 0) {
-          throw new RejectedException(
-              new Rejection.Unavailable(
-                  "an unconfirmed deletion could still remove files of this backup; try again after "
-                      + expiry));
+          throw RejectedException.unavailable(
+              "an unconfirmed deletion could still remove files of this backup; try again after "
+                  + expiry);
         }
         scheduler.pause(POLL).join();
       }

@@ -2,7 +2,7 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.backup.RestoresApi;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -10,7 +10,6 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -23,13 +22,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Reads restores from the local catalog, and aborts them through the coordinator. */
-public record CatalogRestoresApi(
-    Catalog catalog, MetadataCommandClient commands, ClusterMembershipView members)
-    implements RestoresApi {
+public record CatalogRestoresApi(BackupContext context) implements RestoresApi {
 
   @Override
   public List<Status> list() {
-    return catalog.state().collections().values().stream()
+    return context.state().collections().values().stream()
         .filter(entry -> RestoreRules.unfinished(entry).isPresent())
         .map(entry -> status(entry, true))
         .toList();
@@ -37,10 +34,9 @@ public record CatalogRestoresApi(
 
   @Override
   public Status get(String collection, Rights rights) {
-    var entry = catalog.state().require(collection);
+    var entry = context.state().require(collection);
     if (entry.restore() == null) {
-      throw new RejectedException(
-          new Rejection.NotFound("Collection `" + collection + "` has not been restored"));
+      throw RejectedException.notFound("Collection `" + collection + "` has not been restored");
     }
     return status(entry, rights.isGlobal());
   }
@@ -78,7 +74,7 @@ public record CatalogRestoresApi(
 
   @Override
   public CompletionStage<Boolean> abort(String collection, @Nullable Duration timeout) {
-    var entry = catalog.state().resolve(collection).orElse(null);
+    var entry = context.state().resolve(collection).orElse(null);
     if (entry == null) {
       return RejectedException.failed(Rejection.NotFound.collection(collection));
     }
@@ -86,12 +82,14 @@ public record CatalogRestoresApi(
       return CompletableFuture.completedStage(false);
     }
     var limit = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
-    return commands
+    var catalog = context.catalog();
+    return context
+        .commands()
         .execute(new CatalogCommand.AbortRestore(entry.uuid()), timeout)
         .thenCompose(aborted ->
             catalog
                 .await(state -> !isDiscarding(state, entry.uuid()), limit)
-                .thenCompose(_ -> members.awaitCatalog(catalog.state().index(), limit))
+                .thenCompose(_ -> context.members().awaitCatalog(context.state().index(), limit))
                 // The abort is committed, even if a peer is slow.
                 .handle((_, _) -> aborted));
   }

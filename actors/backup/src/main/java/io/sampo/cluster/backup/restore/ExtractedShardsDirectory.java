@@ -28,9 +28,13 @@ public record ExtractedShardsDirectory(Path folder, Reservation memory) {
   public void validate(List<RestorePlan> wanted) throws BadSnapshotException {
     for (var fit : wanted) {
       for (int shard : fit.shards()) {
-        validate(fit.place(), shard, NewVector.of(fit.content().config().params()));
+        validate(fit, shard);
       }
     }
+  }
+
+  void validate(RestorePlan plan, int shard) throws BadSnapshotException {
+    validate(plan.place(), shard, NewVector.of(plan.content().config().params()));
   }
 
   /** Opens and validates one shard of the collection at position {@code place}. */

@@ -216,13 +216,12 @@ record ForkStepRunner(
   }
 
   private RejectedException failure(String reason) {
-    return new RejectedException(
-        new Rejection.BadRequest(
-            "The %s %s failed, because %s; try again"
-                .formatted(
-                    restore.fork().orElseThrow().deletion() == 0 ? "fork" : "restore of",
-                    entry.name(),
-                    reason)));
+    return RejectedException.badRequest(
+        "The %s %s failed, because %s; try again"
+            .formatted(
+                restore.fork().orElseThrow().deletion() == 0 ? "fork" : "restore of",
+                entry.name(),
+                reason));
   }
 
   private List<PeerId> holders(ShardId shard) {

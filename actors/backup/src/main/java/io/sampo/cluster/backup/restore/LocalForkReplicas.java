@@ -1,11 +1,11 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.backup.snapshot.ShardCapture;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.UndoRules;
-import io.sampo.cluster.data.custody.Custody;
 import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
@@ -22,8 +22,6 @@ import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.replication.PerKeyTaskQueue;
-import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.ReplicaPointCopier;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
@@ -32,20 +30,20 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Fills this peer's replicas of forks from its replicas of their sources, whose sealed files are
  * verified and then linked, or from the files that a deletion has left. Thread-safe.
  */
-public final class LocalForkReplicas {
+final class LocalForkReplicas {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -53,12 +51,8 @@ public final class LocalForkReplicas {
   /** The size of one batch of operations from another peer's WAL. */
   private static final long BATCH_BYTES = 8L << 20;
 
-  private final RestoreService.Dependencies dependencies;
+  private final BackupContext context;
   private final SoleReplicaFiles files;
-  private final Custody custody;
-  private final ReplicaClient others;
-  private final ReplicaPointCopier copier;
-  private final Executor waits;
 
   /**
    * Numbers the merges of points. A repeated step has linked the files again, and must not resume
@@ -69,84 +63,63 @@ public final class LocalForkReplicas {
   /** A repeated step may reach a replica while the earlier attempt is still at work. */
   private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
 
-  /** Creates the service; {@code waits} runs tasks that wait for replicas and other peers. */
-  public LocalForkReplicas(
-      RestoreService.Dependencies dependencies,
-      SoleReplicaFiles files,
-      Custody custody,
-      ReplicaClient others,
-      ReplicaPointCopier copier,
-      Executor waits) {
-    this.dependencies = dependencies;
-    this.files = files;
-    this.custody = custody;
-    this.others = others;
-    this.copier = copier;
-    this.waits = waits;
+  LocalForkReplicas(BackupContext context) {
+    this.context = context;
+    files = new SoleReplicaFiles(context);
   }
 
-  /** Runs a task for all its shards in parallel. */
-  CompletionStage<ForkTask.Result> run(ForkTask task) {
-    var errors = new ConcurrentHashMap<ShardId, Rejection>();
-    return dependencies
-        .catalog()
-        .await(task.since(), TIMEOUT)
-        .thenCompose(_ ->
-            Futures.all(
-                task.shards().keySet().stream()
-                    .map(shard ->
-                        run(task, new ReplicaId(task.collection(), shard))
-                            .exceptionally(failure -> {
-                              errors.put(shard, RestoreJob.errorOf(failure));
-                              return null;
-                            }))))
-        .thenApply(_ -> new ForkTask.Result(errors));
+  /** Runs a task for all its shards in parallel. Blocks. */
+  ForkTask.Result run(ForkTask task) {
+    Futures.join(context.catalog().await(task.since(), TIMEOUT));
+    var runs = new HashMap<ShardId, CompletionStage<Void>>();
+    for (var shard : task.shards().keySet()) {
+      var id = new ReplicaId(task.collection(), shard);
+      runs.put(
+          shard,
+          turns.take(
+              id, () -> CompletableFuture.runAsync(() -> run(task, id), context.shortTasks())));
+    }
+    var errors = new HashMap<ShardId, Rejection>();
+    runs.forEach((shard, run) -> {
+      try {
+        Futures.join(run);
+      } catch (CompletionException e) {
+        errors.put(shard, RestoreJob.errorOf(e));
+      }
+    });
+    return new ForkTask.Result(errors);
   }
 
-  private CompletionStage<Void> run(ForkTask task, ReplicaId id) {
-    return turns.take(
-        id,
-        () ->
-            CompletableFuture.runAsync(
-                () -> {
-                  var fork =
-                      current(task)
-                          .orElseThrow(() ->
-                              new RejectedException(
-                                  new Rejection.Precondition("this step of the fork is over")));
-                  boolean isDeleted = fork.deletion() != 0;
-                  var source = isDeleted ? id : new ReplicaId(fork.collection(), id.shard());
-                  switch (task.phase()) {
-                    case LINK -> {
-                      dependencies
-                          .scheduler()
-                          .within(
-                              TIMEOUT,
-                              dependencies.points().awaitLocalReplica(id).toCompletableFuture())
-                          .join();
-                      if (isDeleted) {
-                        linkDeleted(task, fork.deletion(), id);
-                      } else {
-                        link(task, source, id);
-                      }
-                    }
-                    case ALIGN, MERGE ->
-                        task.shards().getOrDefault(id.shard(), List.of()).stream()
-                            .filter(peer -> !peer.equals(dependencies.self()) && !isDead(id))
-                            .forEach(peer -> align(task, source, id, peer));
-                  }
-                },
-                waits));
+  private void run(ForkTask task, ReplicaId id) {
+    var fork =
+        current(task)
+            .orElseThrow(() -> RejectedException.precondition("this step of the fork is over"));
+    boolean isDeleted = fork.deletion() != 0;
+    var source = isDeleted ? id : new ReplicaId(fork.collection(), id.shard());
+    switch (task.phase()) {
+      case LINK -> {
+        var opened = context.points().awaitLocalReplica(id).toCompletableFuture();
+        context.scheduler().within(TIMEOUT, opened).join();
+        if (isDeleted) {
+          linkDeleted(task, fork.deletion(), id);
+        } else {
+          link(task, source, id);
+        }
+      }
+      case ALIGN, MERGE ->
+          task.shards().getOrDefault(id.shard(), List.of()).stream()
+              .filter(peer -> !peer.equals(context.self()) && !isDead(id))
+              .forEach(peer -> align(task, source, id, peer));
+    }
   }
 
   private boolean isDead(ReplicaId id) {
-    var state = dependencies.catalog().state().stateAt(dependencies.self(), id);
+    var state = context.state().stateAt(context.self(), id);
     return state.equals(Optional.of(ReplicaState.DEAD));
   }
 
   private Optional<RestoreEntry.Source.Fork> current(ForkTask task) {
-    return dependencies
-        .catalog()
+    return context
         .state()
         .collection(task.collection())
         .flatMap(CollectionEntry::runningRestore)
@@ -156,22 +129,17 @@ public final class LocalForkReplicas {
 
   /** The replica becomes what the deleted one was, and so finds and repairs any damage itself. */
   private void linkDeleted(ForkTask task, long deletion, ReplicaId id) {
-    var state = dependencies.catalog().state();
+    var state = context.state();
     var kept =
         KeptDeletion.find(state, deletion)
             .orElseThrow(() -> new RejectedException(UndoRules.notKept(deletion)));
     var entry = kept.entry(state);
-    long startNanos = dependencies.scheduler().nanoTime();
-    var found = custody.findDeleted(kept, entry, id.shard());
-    while (found.isEmpty()
-        && dependencies.scheduler().nanoTime() - startNanos < TIMEOUT.toNanos()) {
-      dependencies.scheduler().pause(POLL).join();
-      found = custody.findDeleted(kept, entry, id.shard());
-    }
-    var folder = found.orElseThrow(() -> unavailable(id));
+    Supplier<Optional<Path>> found = () -> context.custody().findDeleted(kept, entry, id.shard());
+    context.scheduler().pollUntil(TIMEOUT, POLL, () -> found.get().isPresent());
+    var folder = found.get().orElseThrow(() -> unavailable(id));
     try {
       files.install(id, folder, false, false, () -> current(task).isPresent());
-      var replica = dependencies.replicas().find(id).orElseThrow(() -> unavailable(id));
+      var replica = context.replicas().find(id).orElseThrow(() -> unavailable(id));
       ReplicaCopies.readSavedWal(
           LocalDisk.INSTANCE,
           folder,
@@ -186,12 +154,12 @@ public final class LocalForkReplicas {
 
   private void link(ForkTask task, ReplicaId source, ReplicaId id) {
     var replica =
-        dependencies
+        context
             .replicas()
             .find(source)
             .filter(ReplicaFileSnapshotStore::isCurrentOrDamaged)
             .orElseThrow(() -> unavailable(source));
-    var pinned = files.files().frozen().resolve(files.ids().get().toString());
+    var pinned = context.files().frozen().resolve(context.ids().get().toString());
     try {
       freezeVerified(source, replica, pinned);
       files.install(id, pinned, false, true, () -> current(task).isPresent());
@@ -223,8 +191,9 @@ public final class LocalForkReplicas {
    * @throws RejectedException a {@code Precondition} if this replica is intact, but cannot get them
    */
   private void align(ForkTask task, ReplicaId source, ReplicaId id, PeerId peer) {
-    var replica = dependencies.replicas().find(id).orElseThrow(() -> unavailable(id));
+    var replica = context.replicas().find(id).orElseThrow(() -> unavailable(id));
 
+    var others = context.otherReplicas();
     var wanted = ask(peer, others.version(peer, id, TIMEOUT)).versionVector();
     for (var own = versionOf(replica.log()); !own.covers(wanted); own = versionOf(replica.log())) {
       var delta = ask(peer, others.missing(peer, source, own, BATCH_BYTES, TIMEOUT)).missing();
@@ -240,9 +209,8 @@ public final class LocalForkReplicas {
         }
       }
       if (logged.isEmpty()) {
-        throw new RejectedException(
-            new Rejection.Precondition(
-                "the WAL of peer " + peer + " lacks writes to shard " + id.shard()));
+        throw RejectedException.precondition(
+            "the WAL of peer " + peer + " lacks writes to shard " + id.shard());
       }
       append(task, replica, logged);
     }
@@ -254,7 +222,7 @@ public final class LocalForkReplicas {
     long number = merges.decrementAndGet();
     boolean isDone = false;
     while (!isDone && current(task).isPresent()) {
-      isDone = ask(peer, copier.join(peer, id, number));
+      isDone = ask(peer, context.pointCopier().join(peer, id, number));
     }
   }
 
@@ -284,9 +252,8 @@ public final class LocalForkReplicas {
     try {
       return Futures.join(response);
     } catch (CompletionException e) {
-      throw new RejectedException(
-          new Rejection.Precondition(
-              "peer " + peer + " has failed: " + RestoreJob.errorOf(e).text()));
+      throw RejectedException.precondition(
+          "peer " + peer + " has failed: " + RestoreJob.errorOf(e).text());
     }
   }
 
@@ -295,9 +262,7 @@ public final class LocalForkReplicas {
   }
 
   private RejectedException unavailable(ReplicaId id) {
-    return new RejectedException(
-        new Rejection.ShardUnavailable(
-            "peer %s has no current replica of shard %s"
-                .formatted(dependencies.self(), id.shard())));
+    return RejectedException.shardUnavailable(
+        "peer %s has no current replica of shard %s".formatted(context.self(), id.shard()));
   }
 }

@@ -8,20 +8,18 @@ import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.store.DownloadGuard;
 import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,35 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartialSnapshotSynchronizer {
 
-  private final Catalog catalog;
-  private final ReplicaFilePinner holds;
+  private final BackupContext context;
   private final HttpSnapshotDownloader download;
-  private final Supplier<Path> folder;
-  private final Restorer restorer;
   private final Set<SnapshotScope.OfShard> following = ConcurrentHashMap.newKeySet();
 
-  /** Restores a partial snapshot and closes its stream. */
-  @FunctionalInterface
-  public interface Restorer {
-    void restore(
-        SnapshotScope.OfShard shard, InputStream archive, Supplier<PinnedReplicaFiles> own);
-  }
-
-  /**
-   * Creates the service. {@code folder} supplies an existing folder on the disk that receives the
-   * downloads.
-   */
-  public PartialSnapshotSynchronizer(
-      Catalog catalog,
-      ReplicaFilePinner holds,
-      HttpSnapshotDownloader download,
-      Supplier<Path> folder,
-      Restorer restorer) {
-    this.catalog = catalog;
-    this.holds = holds;
+  public PartialSnapshotSynchronizer(BackupContext context, HttpSnapshotDownloader download) {
+    this.context = context;
     this.download = download;
-    this.folder = folder;
-    this.restorer = restorer;
   }
 
   /**
@@ -66,9 +42,9 @@ public final class PartialSnapshotSynchronizer {
    * closed.
    */
   public PinnedReplicaFiles own(SnapshotScope.OfShard shard) {
-    var entry = catalog.state().require(shard.collection());
+    var entry = context.state().require(shard.collection());
     SnapshotCollectionResolver.require(entry, shard.shard());
-    return holds.own(entry, shard.shard());
+    return new ReplicaFilePinner(context).own(entry, shard.shard());
   }
 
   public ShardManifest manifest(SnapshotScope.OfShard shard) {
@@ -79,22 +55,29 @@ public final class PartialSnapshotSynchronizer {
 
   private ShardManifest manifest(SnapshotScope.OfShard shard, PinnedReplicaFiles held) {
     return SnapshotCreator.manifest(
-        ShardSnapshotFileEntry.of(held.manifest()), catalog.state().require(shard.collection()));
+        ShardSnapshotFileEntry.of(held.manifest()), context.state().require(shard.collection()));
   }
 
-  /** Synchronizes a shard from {@code server} and returns false if it was already up to date. */
+  /**
+   * Synchronizes a shard from {@code server} and returns false if it was already up to date.
+   *
+   * @param restorer completes a partial snapshot with the local files, restores it and closes it
+   */
   public boolean follow(
-      SnapshotScope.OfShard shard, URI server, DownloadGuard guard, @Nullable String apiKey) {
+      SnapshotScope.OfShard shard,
+      URI server,
+      DownloadGuard guard,
+      @Nullable String apiKey,
+      BiConsumer<InputStream, PinnedReplicaFiles> restorer) {
     if (!following.add(shard)) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "Partial snapshot recovery of shard " + shard.shard() + " is already in progress"));
+      throw RejectedException.shardUnavailable(
+          "Partial snapshot recovery of shard " + shard.shard() + " is already in progress");
     }
     try (var held = own(shard)) {
-      var missed =
-          download.ask(
-              location(server, shard), guard, json(manifest(shard, held)), apiKey, folder.get());
-      missed.ifPresent(archive -> restorer.restore(shard, archive, () -> held));
+      var known = JsonMappers.bytes(JsonMappers.PLAIN.writer(), manifest(shard, held));
+      var onto = context.temporary().folder();
+      var missed = download.request(location(server, shard), guard, known, apiKey, onto);
+      missed.ifPresent(archive -> restorer.accept(archive, held));
       return missed.isPresent();
     } finally {
       following.remove(shard);
@@ -107,9 +90,5 @@ public final class PartialSnapshotSynchronizer {
         server,
         "/collections/%s/shards/%s/snapshot/partial/create"
             .formatted(collection.replace("+", "%20"), shard.shard()));
-  }
-
-  private static byte[] json(ShardManifest manifest) {
-    return JsonMappers.bytes(JsonMappers.PLAIN.writer(), manifest);
   }
 }

@@ -1,9 +1,8 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.util.Optional;
@@ -18,15 +17,14 @@ import java.util.function.Function;
  * @param stores finds a live peer whose store has a backup
  */
 public record PeerRestoreClient(
-    PeerTasks peers,
-    Function<String, CompletionStage<Optional<PeerId>>> stores,
-    MetadataCommandClient commands,
-    ClusterMembershipView members)
+    BackupContext context, Function<String, CompletionStage<Optional<PeerId>>> stores)
     implements RestoreClient {
 
   @Override
   public CompletionStage<?> runStep(PeerId peer, UUID collection, long since) {
-    return peers.ask(peer, RestoreCalls.RUN_STEP, new RestoreCalls.RunStep(collection, since));
+    return context
+        .peers()
+        .ask(peer, RestoreCalls.RUN_STEP, new RestoreCalls.RunStep(collection, since));
   }
 
   @Override
@@ -35,18 +33,23 @@ public record PeerRestoreClient(
       case RestoreEntry.Source.Backup backup -> stores.apply(backup.name());
       case RestoreEntry.Source.Archive archive -> stores.apply(archive.backup());
       case RestoreEntry.Source.Fork _ ->
-          CompletableFuture.completedStage(Optional.of(peers.self()));
+          CompletableFuture.completedStage(Optional.of(context.self()));
       case RestoreEntry.Source.Snapshot() -> CompletableFuture.completedStage(Optional.empty());
     };
   }
 
   @Override
   public CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task) {
-    return peers.ask(peer, RestoreCalls.FORK, new RestoreCalls.Fork(task));
+    return context.peers().ask(peer, RestoreCalls.FORK, new RestoreCalls.Fork(task));
   }
 
   @Override
   public CompletionStage<Boolean> commit(CatalogCommand command) {
-    return commands.execute(command, null);
+    return context.commands().execute(command, null);
+  }
+
+  @Override
+  public ClusterMembershipView members() {
+    return context.members();
   }
 }

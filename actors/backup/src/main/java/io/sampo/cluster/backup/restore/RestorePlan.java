@@ -9,6 +9,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotHeader.Kind;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -137,7 +138,7 @@ public record RestorePlan(String collection, Content content, int place, List<In
 
   private static void enforce(ValidationErrors violations) {
     if (!violations.isEmpty()) {
-      throw new RejectedException(new Rejection.BadInput(violations.toString()));
+      throw RejectedException.badInput(violations.toString());
     }
   }
 
@@ -153,7 +154,9 @@ public record RestorePlan(String collection, Content content, int place, List<In
 
   /** Rejects a snapshot whose vectors or sharding do not fit the collection. */
   static void compare(CollectionEntry entry, Content content) {
-    SnapshotCollectionResolver.requireNotResharding(entry);
+    if (entry.resharding() != null) {
+      throw new RejectedException(RestoreRules.resharding(entry));
+    }
     var unfit = unfitVectors(entry, content);
     if (!unfit.isEmpty()) {
       throw incompatible("its vectors differ: " + String.join(", ", unfit));
@@ -206,8 +209,8 @@ public record RestorePlan(String collection, Content content, int place, List<In
   }
 
   static RejectedException incompatible(String reason) {
-    return new RejectedException(
-        new Rejection.BadInput("Snapshot is not compatible with existing collection: " + reason));
+    return RejectedException.badInput(
+        "Snapshot is not compatible with existing collection: " + reason);
   }
 
   /**
@@ -272,9 +275,8 @@ public record RestorePlan(String collection, Content content, int place, List<In
     return entry
         .key(key.key())
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.NotFound(
-                    "Shard key %s was deleted during its restore".formatted(key.key().shown()))));
+            RejectedException.notFound(
+                "Shard key %s was deleted during its restore".formatted(key.key().shown())));
   }
 
   /** Returns the target shard for a snapshot shard. With custom sharding the ids may differ. */

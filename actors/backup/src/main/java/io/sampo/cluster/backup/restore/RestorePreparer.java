@@ -1,10 +1,11 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
-import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
@@ -13,13 +14,14 @@ import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Gives a collection the shard keys, replicas, vectors and payload indexes that a restore needs.
  * Idempotent.
  */
-record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run) {
+record RestorePreparer(BackupContext context, RestoreRun run) {
   private static final Logger LOG = LoggerFactory.getLogger(RestorePreparer.class);
   private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
@@ -37,20 +39,20 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     var plan = run.plan();
     // The collection may have changed while the files were downloaded.
     RestorePlan.compare(run.entry(), plan.content());
-    createKeys();
-    Futures.join(dependencies.points().awaitReplicas(run.entry()));
-    var retained = run.source().retention().indexes();
+    createKeys(false, (name, key) -> context.points().createShardKey(name, key));
+    Futures.join(context.points().awaitReplicas(run.entry()));
+    var retained = run.retention().indexes();
     for (var shard : plan.targets(run.entry())) {
       var entry = run.entry();
-      if (run.source().retention().shards().contains(shard)) {
-        requireKeepable(dependencies, entry, shard);
+      if (run.retention().shards().contains(shard)) {
+        requireKeepable(context, entry, shard);
         continue;
       }
       var setAside =
           retained == RestoreSource.Retention.Indexes.ALL
               ? List.<PeerId>of()
-              : dependencies.incarnations().setAsideElsewhere(entry, shard);
-      if (isLost(dependencies, entry, shard, setAside)) {
+              : context.incarnations().setAsideElsewhere(entry, shard);
+      if (isLost(context, entry, shard, setAside)) {
         recreate(entry, shard, setAside);
       }
     }
@@ -58,31 +60,20 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     alignIndexes(run.entry(), plan.content().indexes(), retained);
   }
 
-  private List<ShardKeyProperties> keys() {
-    return new RestoredKeys(run.plan(), dependencies.members().known()).all();
-  }
-
-  private void createKeys() {
-    for (var key : keys()) {
+  /** Creates the missing keys that are unfilled, or else those that are filled. */
+  private void createKeys(
+      boolean unfilled, BiFunction<String, NewShardKey, CompletionStage<?>> create) {
+    for (var key : new RestoredKeys(run.plan(), context.members().known()).all()) {
       var entry = run.entry();
-      if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
-        Futures.join(
-            dependencies.points().createShardKey(entry.name(), key.toRequest(entry.config())));
+      if (key.unfilled() == unfilled && entry.key(key.key()).isEmpty()) {
+        Futures.join(create.apply(entry.name(), key.toRequest(entry.config())));
       }
     }
   }
 
   /** Creates the missing keys that were Partial. They take no part in the restore. Blocks. */
   void createUnfilledKeys() {
-    for (var key : keys()) {
-      var entry = run.entry();
-      if (key.unfilled() && entry.key(key.key()).isEmpty()) {
-        Futures.join(
-            dependencies
-                .collections()
-                .createShardKey(entry.name(), key.toRequest(entry.config()), null));
-      }
-    }
+    createKeys(true, (name, key) -> context.collections().createShardKey(name, key, null));
   }
 
   /** Creates the named vectors that have been deleted since. */
@@ -92,7 +83,7 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
           var entry = run.entry();
           if (!NewVector.of(entry.config().params()).containsKey(name)) {
             Futures.join(
-                dependencies
+                context
                     .collections()
                     .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
           }
@@ -103,29 +94,24 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
    * Rejects a restore that is to keep the points of a shard without an in-sync replica. Recreating
    * the shard would erase a listener's copy, and skipping it would leave it unavailable.
    */
-  static void requireKeepable(
-      RestoreService.Dependencies dependencies, CollectionEntry entry, ShardId shard) {
-    if (isLost(dependencies, entry, shard, List.of())) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "Shard %s of %s has no in-sync replica whose points could be kept%s. To replace its points, restore with priority=snapshot"
-                  .formatted(shard, entry.name(), IncarnationRules.listenerAdvice(entry, shard))));
+  static void requireKeepable(BackupContext context, CollectionEntry entry, ShardId shard) {
+    if (isLost(context, entry, shard, List.of())) {
+      throw RejectedException.badRequest(
+          "Shard %s of %s has no in-sync replica whose points could be kept%s. To replace its points, restore with priority=snapshot"
+              .formatted(shard, entry.name(), IncarnationRules.listenerAdvice(entry, shard)));
     }
   }
 
   private static boolean isLost(
-      RestoreService.Dependencies dependencies,
-      CollectionEntry entry,
-      ShardId shard,
-      List<PeerId> setAside) {
+      BackupContext context, CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
     boolean isHere =
-        entry.stateAt(dependencies.self(), shard).filter(IncarnationRules::isInSync).isPresent()
-            && dependencies
+        entry.stateAt(context.self(), shard).filter(IncarnationRules::isInSync).isPresent()
+            && context
                 .replicas()
                 .find(entry.replica(shard))
                 .flatMap(ReplicaStatus::damage)
                 .isEmpty();
-    return !isHere && !entry.hasInSyncReplicaElsewhere(dependencies.self(), shard, setAside);
+    return !isHere && !entry.hasInSyncReplicaElsewhere(context.self(), shard, setAside);
   }
 
   /**
@@ -140,25 +126,16 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
         entry.name());
     var id = entry.replica(shard);
     var renewal = new CatalogCommand.ReviveShard.Renewal.Recreate(setAside);
-    dependencies.commit(
-        new CatalogCommand.ReviveShard(entry.uuid(), shard, dependencies.self(), renewal));
-    await(
-        shard,
-        "its new replica does not open",
-        OPEN_TIMEOUT,
-        _ -> isLocal(id, ReplicaStatus::isOpen));
-    dependencies.commit(
+    context.commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, context.self(), renewal));
+    awaitReplica(id, ReplicaStatus::isOpen, "its new replica does not open");
+    context.commit(
         new CatalogCommand.SetReplicaStates(
             entry.uuid(),
             List.of(shard),
-            dependencies.self(),
+            context.self(),
             ReplicaState.PARTIAL,
             ReplicaState.ACTIVE));
-    await(
-        shard,
-        "its new replica does not serve",
-        OPEN_TIMEOUT,
-        _ -> isLocal(id, ReplicaStatus::leads));
+    awaitReplica(id, ReplicaStatus::leads, "its new replica does not serve");
   }
 
   private void alignIndexes(
@@ -168,7 +145,7 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     for (var field : entry.indexes().keySet()) {
       if (retained == RestoreSource.Retention.Indexes.NONE && !wanted.containsKey(field)) {
         Futures.join(
-            dependencies
+            context
                 .collections()
                 .deleteFieldIndex(entry.name(), JsonPath.of(field), WriteOptions.WAIT));
       }
@@ -176,20 +153,14 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     wanted.forEach((field, schema) -> {
       var own = entry.indexes().get(field);
       if (own == null || (retained != RestoreSource.Retention.Indexes.ALL && !own.equals(schema))) {
-        Futures.join(
-            dependencies.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
+        Futures.join(context.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
       }
     });
   }
 
-  private boolean isLocal(ReplicaId id, Predicate<ReplicaStatus> condition) {
-    return dependencies.replicas().find(id).filter(condition).isPresent();
-  }
-
-  private void await(
-      ShardId shard, String otherwise, Duration limit, Predicate<CollectionEntry> condition) {
-    if (!run.await(limit, condition)) {
-      throw RestoreRun.unavailable(shard, otherwise);
+  private void awaitReplica(ReplicaId id, Predicate<ReplicaStatus> condition, String otherwise) {
+    if (!run.await(OPEN_TIMEOUT, _ -> context.replicas().find(id).filter(condition).isPresent())) {
+      throw RestoreRun.unavailable(id.shard(), otherwise);
     }
   }
 }

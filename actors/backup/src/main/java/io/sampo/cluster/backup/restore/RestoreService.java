@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
@@ -11,20 +10,11 @@ import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.data.incarnation.ShardIncarnations;
-import io.sampo.cluster.data.points.RestoredPointWriter;
-import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.Scheduler;
-import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
-import io.sampo.shard.port.EngineFactory;
-import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.PerKeyTaskQueue;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -35,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -49,39 +38,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestoreService {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreService.class);
-  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
 
   /** How long a caller waits for its turn, and then for the end of its restore. */
   private static final Duration WAIT_TIMEOUT = Duration.ofDays(7);
 
-  /**
-   * The services of this peer.
-   *
-   * @param engines opens a shard of a source for reading
-   * @param opensShards false in recovery mode
-   * @param steps has a thread for each running restore
-   */
-  public record Dependencies(
-      PeerId self,
-      Catalog catalog,
-      MetadataCommandClient commands,
-      ClusterMembershipView members,
-      ReplicaRegistry replicas,
-      CollectionsApi collections,
-      RestoredPointWriter points,
-      ShardIncarnations incarnations,
-      EngineFactory engines,
-      boolean opensShards,
-      Scheduler scheduler,
-      Executor steps) {
-
-    boolean commit(CatalogCommand command) {
-      return Futures.join(commands.execute(command, COMMIT_TIMEOUT));
-    }
-  }
-
-  private final Dependencies dependencies;
+  private final BackupContext context;
   private final RestoreClient client;
   private final Function<RestoreEntry.Job, RestoreSource> reopen;
   private final StagedSnapshots snapshots;
@@ -98,95 +60,93 @@ public final class RestoreService {
 
   /** Creates the service; {@code reopen} opens the source of a job that this peer takes up. */
   public RestoreService(
-      Dependencies dependencies,
+      BackupContext context,
       RestoreClient client,
       StagedSnapshots snapshots,
       Function<RestoreEntry.Job, RestoreSource> reopen) {
-    this.dependencies = dependencies;
+    this.context = context;
     this.client = client;
     this.snapshots = snapshots;
     this.reopen = reopen;
   }
 
   /** Starts serving the calls of restores and forks. */
-  public void serve(PeerClient peers, LocalForkReplicas forks) {
-    peers.serve(
-        RestoreCalls.RUN_STEP,
-        step -> runStep(step.collection(), step.since()).thenApply(_ -> true));
-    peers.serve(RestoreCalls.FORK, fork -> forks.run(fork.task()));
+  public void serve() {
+    var peers = context.peers();
+    peers.serveAction(RestoreCalls.RUN_STEP, context.shortTasks(), this::runStep);
+    var forks = new LocalForkReplicas(context);
+    peers.serve(RestoreCalls.FORK, context.shortTasks(), fork -> forks.run(fork.task()));
   }
 
   /** Accepts steps from now on, and starts deleting the sources that no restore needs. */
   public void start() {
     isStarted = true;
-    dependencies.scheduler().repeat(SWEEP_INTERVAL, dependencies.steps(), this::sweep);
+    context.scheduler().repeat(SWEEP_INTERVAL, context.restoreSteps(), this::sweep);
   }
 
   /** Restores all collections of the source, which it closes when the restore ends. Blocks. */
   public void restore(RestoreSource source, Consumer<String> warnings) {
-    var id = source.id();
+    var outline = source.outline();
+    var id = outline.id();
     awaited.add(id);
     sources.put(id, source);
     try {
-      requireAvailable(source);
-      if (source.plans().isEmpty()) {
+      requireAvailable(outline);
+      if (outline.plans().isEmpty()) {
         return;
       }
-      for (var plan : source.plans()) {
-        new RestoredKeys(plan, dependencies.members().known())
-            .warnings(dependencies.catalog().state())
+      for (var plan : outline.plans()) {
+        new RestoredKeys(plan, context.members().known())
+            .warnings(context.state())
             .forEach(warnings.andThen(LOG::warn));
       }
-      var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
+      var job = new RestoreEntry.Job(id, outline.origin(), 0, outline.plans().size());
       startAndAwait(job, source);
       // A slow peer fails nothing.
       Futures.join(
-          dependencies
+          context
               .members()
-              .awaitCatalog(
-                  dependencies.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
+              .awaitCatalog(context.state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
               .exceptionally(_ -> null));
       Futures.join(release(id));
     } finally {
       awaited.remove(id);
       // After a start without a response, only current metadata show whether the restore runs.
-      if (dependencies.members().isUpToDate() && !runningJobs().contains(id)) {
+      if (context.members().isUpToDate() && !runningJobs().contains(id)) {
         var _ = release(id);
       }
     }
   }
 
   /** Rejects a restore that could only wait, before it changes anything. */
-  private void requireAvailable(RestoreSource source) {
-    if (!dependencies.opensShards()) {
-      throw new RejectedException(
-          new Rejection.Precondition("this peer is in recovery mode, and restores nothing"));
+  private void requireAvailable(RestoreSource.Outline outline) {
+    if (!context.opensShards()) {
+      throw RejectedException.precondition("this peer is in recovery mode, and restores nothing");
     }
-    for (var plan : source.plans()) {
-      var entry = dependencies.catalog().state().resolve(plan.collection()).orElse(null);
+    for (var plan : outline.plans()) {
+      var entry = context.state().resolve(plan.collection()).orElse(null);
       if (entry == null) {
         continue;
       }
-      var readOnly = StandbyRules.readOnly(dependencies.catalog().state(), entry);
+      var readOnly = StandbyRules.readOnly(context.state(), entry);
       if (readOnly.isPresent()) {
         throw new RejectedException(readOnly.get());
       }
-      if (!queues(source) && entry.runningRestore().isPresent()) {
+      if (!queues(outline.origin()) && entry.runningRestore().isPresent()) {
         throw new RejectedException(RestoreRules.unfinished(entry).orElseThrow());
       }
       for (var shard : plan.targets(entry)) {
-        if (source.retention().shards().contains(shard)) {
-          RestorePreparer.requireKeepable(dependencies, entry, shard);
+        if (outline.retention().shards().contains(shard)) {
+          RestorePreparer.requireKeepable(context, entry, shard);
           continue;
         }
         var inSync =
-            dependencies.members().known().stream()
+            context.members().known().stream()
                 .filter(peer ->
                     entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
                 .toList();
         if (!inSync.isEmpty()
-            && inSync.stream()
-                .noneMatch(peer -> dependencies.members().allows(PeerUse.WORK, peer))) {
+            && inSync.stream().noneMatch(peer -> context.members().allows(PeerUse.WORK, peer))) {
           throw RestoreRun.unavailable(
               shard,
               "its in-sync replicas are down" + IncarnationRules.listenerAdvice(entry, shard));
@@ -196,44 +156,44 @@ public final class RestoreService {
   }
 
   /** Snapshots wait for their turn, because tools upload those of a collection's shards at once. */
-  private static boolean queues(RestoreSource source) {
-    return source.origin() instanceof RestoreEntry.Source.Snapshot;
+  private static boolean queues(RestoreEntry.Source origin) {
+    return origin instanceof RestoreEntry.Source.Snapshot;
   }
 
   private void startAndAwait(RestoreEntry.Job job, RestoreSource source) {
     var outcome =
-        new RestoreOutcome(job.id(), source.plans().stream().map(RestorePlan::collection).toList());
+        new RestoreOutcome(
+            job.id(), source.outline().plans().stream().map(RestorePlan::collection).toList());
     // Listen first: the next restore of the collection may replace the outcome at once.
-    var _ = dependencies.catalog().await(outcome, WAIT_TIMEOUT);
+    var _ = context.catalog().await(outcome, WAIT_TIMEOUT);
     try {
       startInTurn(job, source);
     } catch (RuntimeException e) {
       outcome.cancel();
       throw e;
     }
-    outcome.startedBy(dependencies.catalog().state().index());
-    Futures.join(dependencies.catalog().await(outcome, WAIT_TIMEOUT));
+    outcome.startedBy(context.state().index());
+    Futures.join(context.catalog().await(outcome, WAIT_TIMEOUT));
     outcome.requireSuccess();
   }
 
   private void startInTurn(RestoreEntry.Job job, RestoreSource source) {
-    var name = source.plans().getFirst().collection();
+    var name = source.outline().plans().getFirst().collection();
     while (true) {
-      var before = dependencies.catalog().state().resolve(name).map(CollectionEntry::restore);
+      var before = context.state().resolve(name).map(CollectionEntry::restore);
       try {
-        dependencies.commit(startCommand(job, source, null));
+        context.commit(startCommand(job, source, null));
         return;
       } catch (CompletionException e) {
         var other =
-            dependencies
-                .catalog()
+            context
                 .state()
                 .resolve(name)
                 .map(CollectionEntry::restore)
                 .filter(last -> !last.job().id().equals(job.id()));
         boolean lostTurn =
             other.filter(last -> last.stage().isRunning() || !other.equals(before)).isPresent();
-        if (!queues(source)
+        if (!queues(job.source())
             || !lostTurn
             || !(Futures.cause(e) instanceof RejectedException error)
             || error.rejection().isTransient()) {
@@ -241,7 +201,7 @@ public final class RestoreService {
         }
       }
       Futures.join(
-          dependencies
+          context
               .catalog()
               .await(
                   state -> state.resolve(name).flatMap(CollectionEntry::runningRestore).isEmpty(),
@@ -253,63 +213,49 @@ public final class RestoreService {
       RestoreEntry.Job job,
       RestoreSource source,
       CatalogCommand.@Nullable AdvanceRestore previous) {
-    var plan = source.plans().get(job.position());
+    var plan = source.outline().plans().get(job.position());
     var step =
         job.position() == 0 && source.shardsToValidate() > 0
             ? new RestoreEntry.Step(
-                dependencies.self(), RestoreStage.VALIDATING, 0, source.shardsToValidate())
+                context.self(), RestoreStage.VALIDATING, 0, source.shardsToValidate())
             : new RestoreEntry.Step(
-                dependencies.self(), RestoreStage.PREPARING, 0, plan.shards().size());
-    var existing = dependencies.catalog().state().resolve(plan.collection());
+                context.self(), RestoreStage.PREPARING, 0, plan.shards().size());
+    var existing = context.state().resolve(plan.collection());
     if (existing.isPresent() && !job.makesCopy()) {
       return new CatalogCommand.StartRestore(existing.get().uuid(), null, job, step, previous);
     }
-    var creation = dependencies.points().creation(plan.collection(), plan.content().config());
+    var creation = context.points().creation(plan.collection(), plan.content().config());
     return new CatalogCommand.StartRestore(creation.uuid(), creation, job, step, previous);
   }
 
-  /**
-   * Runs the step that began at catalog index {@code since} and commits the next, unless it is
-   * over.
-   */
-  private CompletionStage<Void> runStep(UUID collection, long since) {
-    if (!isStarted || !dependencies.opensShards()) {
-      return RejectedException.failed(
-          new Rejection.ShardUnavailable(
-              "peer " + dependencies.self() + " has not opened its shards"));
+  /** Runs a step and commits the next, unless it is over. Blocks. */
+  private void runStep(RestoreCalls.RunStep step) {
+    if (!isStarted || !context.opensShards()) {
+      throw RejectedException.shardUnavailable(
+          "peer " + context.self() + " has not opened its shards");
     }
-    return dependencies
-        .catalog()
-        .await(since, COMMIT_TIMEOUT)
-        .thenCompose(_ ->
-            current(collection, since)
-                .map(restore ->
-                    inTurn(
-                        restore.job().id(),
-                        () -> current(collection, since).ifPresent(now -> run(collection, now))))
-                .orElseGet(() -> CompletableFuture.completedStage(null)));
+    Futures.join(context.catalog().await(step.since(), BackupContext.COMMIT_TIMEOUT));
+    Runnable work = () -> current(step).ifPresent(now -> run(step.collection(), now));
+    current(step).ifPresent(restore -> Futures.join(inTurn(restore.job().id(), work)));
   }
 
-  private Optional<RestoreEntry> current(UUID collection, long since) {
-    return dependencies
-        .catalog()
+  private Optional<RestoreEntry> current(RestoreCalls.RunStep step) {
+    return context
         .state()
-        .collection(collection)
+        .collection(step.collection())
         .flatMap(CollectionEntry::runningRestore)
-        .filter(restore -> restore.since() == since);
+        .filter(restore -> restore.since() == step.since());
   }
 
   private void run(UUID collection, RestoreEntry restore) {
     if (restore.fork().isEmpty()) {
       runFromSource(collection, restore);
     } else {
-      dependencies
-          .catalog()
+      context
           .state()
           .collection(collection)
           .ifPresent(entry ->
-              dependencies.commit(
-                  new ForkStepRunner(dependencies.catalog(), client, entry, restore).next()));
+              context.commit(new ForkStepRunner(context.catalog(), client, entry, restore).next()));
     }
   }
 
@@ -320,22 +266,20 @@ public final class RestoreService {
       source = reopen.apply(job);
       sources.put(job.id(), source);
     }
-    var run =
-        new RestoreRun(
-            dependencies.catalog(), collection, restore, source, dependencies.scheduler());
-    var next = new RestoreStepRunner(dependencies, run).next();
+    var run = new RestoreRun(context, collection, restore, source);
+    var next = new RestoreStepRunner(context, run).next();
     boolean isFinished = next.stage() == RestoreStage.FINISHED;
     // A peer of 0.6.0 would fill a missing shard without reporting that.
     var missing =
         (isFinished || next.stage() == RestoreStage.REPLICATING)
-                && dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_7)
+                && context.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_7)
             ? run.plan().missing(run.entry(), restore)
             : null;
     var advance =
         new CatalogCommand.AdvanceRestore(
             collection, restore.since(), next, null, Map.of(), missing);
     var following = job.next().filter(_ -> isFinished);
-    if (dependencies.commit(
+    if (context.commit(
             following.isPresent() ? startCommand(following.get(), source, advance) : advance)
         && isFinished) {
       LOG.info("Restored collection {}", run.plan().collection());
@@ -347,14 +291,14 @@ public final class RestoreService {
     var unused = new HashSet<>(sources.keySet());
     unused.addAll(snapshots.leftovers());
     unused.removeAll(awaited);
-    if (!unused.isEmpty() && dependencies.members().isUpToDate()) {
+    if (!unused.isEmpty() && context.members().isUpToDate()) {
       unused.removeAll(runningJobs());
       unused.forEach(this::release);
     }
   }
 
   private Set<UUID> runningJobs() {
-    return dependencies.catalog().state().busyCollections().stream()
+    return context.state().busyCollections().stream()
         .flatMap(entry -> entry.runningRestore().stream())
         .map(restore -> restore.job().id())
         .collect(Collectors.toSet());
@@ -370,6 +314,6 @@ public final class RestoreService {
   }
 
   private CompletionStage<Void> inTurn(UUID job, Runnable work) {
-    return turns.take(job, () -> CompletableFuture.runAsync(work, dependencies.steps()));
+    return turns.take(job, () -> CompletableFuture.runAsync(work, context.restoreSteps()));
   }
 }

@@ -12,21 +12,22 @@ import java.util.UUID;
 
 /** The shards that one restore reads, by their ids in the snapshot or backup. Methods block. */
 public interface RestoreSource extends AutoCloseable {
-  /** Returns the id of the restore's job. */
-  UUID id();
+  /**
+   * What a source restores.
+   *
+   * @param id the id of the restore's job
+   * @param origin describes the source in the catalog, from which a peer opens it again
+   * @param plans the collections in the order in which they are restored
+   * @param retention what is to be kept of an existing collection
+   */
+  record Outline(
+      UUID id,
+      RestoreEntry.Source origin,
+      List<RestorePlan> plans,
+      Map<String, String> aliases,
+      Retention retention) {}
 
-  /** Describes the source in the catalog, from which a peer opens it again. */
-  RestoreEntry.Source origin();
-
-  /** Returns the collections in the order in which they are restored. */
-  List<RestorePlan> plans();
-
-  Map<String, String> aliases();
-
-  /** Returns what is to be kept of an existing collection. */
-  default Retention retention() {
-    return Retention.NONE;
-  }
+  Outline outline();
 
   /** Returns the number of shards, of all collections, that {@link #validate} has to check. */
   default int shardsToValidate() {
@@ -45,10 +46,16 @@ public interface RestoreSource extends AutoCloseable {
    * @param isSole true if the shard has no other replica
    * @return that peer, or empty if the shard has to be restored by writes
    */
-  Optional<PeerId> stage(RestorePlan plan, int shard, List<PeerId> holders, boolean isSole);
+  default Optional<PeerId> stage(
+      RestorePlan plan, int shard, List<PeerId> holders, boolean isSole) {
+    return Optional.empty();
+  }
 
   /** Has the holder {@linkplain SoleReplicaFiles#replace replace} its files with the shard's. */
-  boolean install(RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex);
+  default boolean install(
+      RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex) {
+    return false;
+  }
 
   /** Restores a shard by writes. Where points are hashed anew, a ring's first shard does all. */
   void write(RestorePlan plan, int shard, RestoreTarget target);
@@ -73,7 +80,7 @@ public interface RestoreSource extends AutoCloseable {
    * @param shards the shards that keep their points
    */
   record Retention(Indexes indexes, Set<ShardId> shards) {
-    static final Retention NONE = new Retention(Indexes.ADDITIONAL, Set.of());
+    public static final Retention NONE = new Retention(Indexes.ADDITIONAL, Set.of());
 
     /** The payload indexes that stay as they are. */
     public enum Indexes {

@@ -1,6 +1,7 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.api.collections.AliasAction;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
@@ -10,7 +11,6 @@ import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.VectorShape;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Does the work of one step of a restore. Every step can be repeated after a crash. */
-record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun run) {
+record RestoreStepRunner(BackupContext context, RestoreRun run) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreStepRunner.class);
 
   /** How long to wait for points that are hidden until they are indexed. */
@@ -34,7 +34,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   RestoreEntry.Step next() {
     var next = work(run.restore().step());
     if (next.stage() == RestoreStage.FINISHED) {
-      new RestorePreparer(dependencies, run).createUnfilledKeys();
+      new RestorePreparer(context, run).createUnfilledKeys();
       awaitVisible();
     }
     return next;
@@ -46,14 +46,13 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   private void awaitVisible() {
     var entry = run.entry();
     var visible =
-        dependencies
+        context
             .points()
             .awaitVisible(entry, run.plan().targets(entry), INDEXING_TIMEOUT)
             .toCompletableFuture();
     if (!run.await(INDEXING_TIMEOUT, _ -> visible.isDone()) || !visible.join()) {
       if (Thread.currentThread().isInterrupted()) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable("peer " + dependencies.self() + " is stopping"));
+        throw RejectedException.shardUnavailable("peer " + context.self() + " is stopping");
       }
       LOG.warn(
           "Some restored points of collection {} stay hidden until they are indexed", entry.name());
@@ -64,7 +63,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
     return switch (step.stage()) {
       case VALIDATING -> validate(step);
       case PREPARING -> {
-        new RestorePreparer(dependencies, run).prepare();
+        new RestorePreparer(context, run).prepare();
         yield step.at(RestoreStage.COPYING, step.done());
       }
       case COPYING -> step.done() < step.total() ? copy(step) : endCopying(step);
@@ -89,7 +88,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
     int shard = plan.shards().get(step.done());
     var target = RestorePlan.target(entry, plan.content(), shard);
 
-    var kept = run.source().retention().shards();
+    var kept = run.retention().shards();
     if (plan.targets(entry, shard).stream()
         .anyMatch(one -> !kept.contains(one) && isLost(entry, one))) {
       return step.at(RestoreStage.PREPARING, step.done());
@@ -119,7 +118,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
       return step.at(RestoreStage.PREPARING, step.done());
     }
     var plan = run.plan();
-    long index = dependencies.catalog().state().index();
+    long index = context.state().index();
     return run.source()
             .install(
                 plan,
@@ -135,10 +134,10 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
     var target =
         new RestoreTarget(
             run.entry(),
-            run.source().retention().shards(),
-            dependencies.points().guardedBy(run::entry),
-            dependencies.incarnations(),
-            dependencies.engines());
+            run.retention().shards(),
+            context.points().guardedBy(run::entry),
+            context.incarnations(),
+            context.engines());
     run.source().write(run.plan(), run.plan().shards().get(step.done()), target);
     return step.at(RestoreStage.COPYING, step.done() + 1);
   }
@@ -183,11 +182,11 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   private RestoreEntry.Step restoreAliases(RestoreEntry.Step step) {
     var entry = run.entry();
     var aliases =
-        run.source().aliases().entrySet().stream()
+        run.source().outline().aliases().entrySet().stream()
             .<AliasAction>map(alias -> new AliasAction.Create(alias.getValue(), alias.getKey()))
             .toList();
     if (!aliases.isEmpty() && run.restore().job().next().isEmpty()) {
-      dependencies.commit(new CatalogCommand.ChangeAliases(aliases));
+      context.commit(new CatalogCommand.ChangeAliases(aliases));
     }
     return replicating(step, entry);
   }
@@ -227,14 +226,14 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
         .filter(shard ->
             entry
                 .holders(shard, state -> !state.isHealthy())
-                .anyMatch(peer -> dependencies.members().allows(PeerUse.TAKE, peer)))
+                .anyMatch(peer -> context.members().allows(PeerUse.TAKE, peer)))
         .toList();
   }
 
   private List<PeerId> holders(CollectionEntry entry, ShardId shard) {
     return entry
         .holders(shard, ReplicaState.ACTIVE::equals)
-        .filter(peer -> dependencies.members().allows(PeerUse.WORK, peer))
+        .filter(peer -> context.members().allows(PeerUse.WORK, peer))
         .toList();
   }
 

@@ -1,15 +1,14 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * An extracted snapshot. Its files go only to a shard's sole replica, if that is on this peer.
@@ -17,23 +16,19 @@ import java.util.UUID;
  * @param isValidated false after a restart, because a power failure may have torn the files
  */
 record SampoSnapshotSource(
-    UUID id,
-    StagedSnapshots.Contents contents,
-    Path root,
-    SoleReplicaFiles files,
-    MemoryBudget memory,
-    boolean isValidated)
-    implements StagedSnapshotSource {
+    BackupContext context, RestoreSource.Outline outline, Path root, boolean isValidated)
+    implements RestoreSource {
 
   @Override
   public Optional<PeerId> stage(RestorePlan plan, int shard, List<PeerId> holders, boolean isSole) {
-    return Optional.of(files.self()).filter(self -> isSole && holders.contains(self));
+    return Optional.of(context.self()).filter(self -> isSole && holders.contains(self));
   }
 
   @Override
   public boolean install(
       RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex) {
-    return files.replace(target, folder(plan, shard), plan.keepsKeys(), catalogIndex);
+    return new SoleReplicaFiles(context)
+        .replace(target, folder(plan, shard), plan.keepsKeys(), catalogIndex);
   }
 
   @Override
@@ -43,9 +38,8 @@ record SampoSnapshotSource(
 
   private Path folder(RestorePlan plan, int shard) {
     if (!isValidated) {
-      try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
-        new ExtractedShardsDirectory(root, reserved)
-            .validate(plan.place(), shard, NewVector.of(plan.content().config().params()));
+      try (var reserved = context.memory().open(MemoryBudget.Use.REQUEST)) {
+        new ExtractedShardsDirectory(root, reserved).validate(plan, shard);
       } catch (BadSnapshotException e) {
         throw SnapshotExtractor.broken(e);
       }

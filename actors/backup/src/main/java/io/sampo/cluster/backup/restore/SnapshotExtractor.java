@@ -8,7 +8,6 @@ import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.storage.snapshot.SnapshotReader;
@@ -81,8 +80,7 @@ record SnapshotExtractor(Catalog catalog) {
   }
 
   static RejectedException broken(BadSnapshotException cause) {
-    return new RejectedException(
-        new Rejection.BadInput("This file cannot be restored: " + cause.getMessage()));
+    return RejectedException.badInput("This file cannot be restored: " + cause.getMessage());
   }
 
   /** Reads the rest of the archive and verifies its checksum, if one is expected. */
@@ -93,9 +91,8 @@ record SnapshotExtractor(Catalog catalog) {
     try {
       var actual = Sha256.rest(archive);
       if (!actual.equalsIgnoreCase(expected)) {
-        throw new RejectedException(
-            new Rejection.BadInput(
-                "Snapshot checksum mismatch: expected " + expected + ", got " + actual));
+        throw RejectedException.badInput(
+            "Snapshot checksum mismatch: expected " + expected + ", got " + actual);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,35 +1,27 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.incarnation.ShardIncarnations;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.ManifestCodec;
-import io.sampo.transfer.files.LocalReplicaFileStore;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Replaces the files of a local replica that is the only one of its shard in sync. Any other
  * replica would keep its points, and merge them back.
  */
-public record SoleReplicaFiles(
-    PeerId self,
-    Catalog catalog,
-    LocalReplicaFileStore files,
-    ShardIncarnations incarnations,
-    Supplier<UUID> ids) {
+public record SoleReplicaFiles(BackupContext context) {
+  private static final Disk DISK = LocalDisk.INSTANCE;
 
   /**
    * Returns false, with nothing changed, if the copy is too old to install, if there is another
@@ -40,7 +32,7 @@ public record SoleReplicaFiles(
     if (!wanted.getAsBoolean() || !ShardSnapshotInstaller.isComplete(copy)) {
       return false;
     }
-    long incarnation = incarnations.beginRestore(id);
+    long incarnation = context.incarnations().beginRestore(id);
     try {
       install(id, copy, keepsKeys, true, wanted);
     } catch (CompletionException e) {
@@ -49,7 +41,7 @@ public record SoleReplicaFiles(
       }
       return false;
     }
-    incarnations.filesReplaced(id, incarnation);
+    context.incarnations().filesReplaced(id, incarnation);
     return true;
   }
 
@@ -61,16 +53,16 @@ public record SoleReplicaFiles(
    */
   void install(
       ReplicaId id, Path copy, boolean keepsKeys, boolean takesVectors, BooleanSupplier wanted) {
-    var folder = files.frozen().resolve(ids.get().toString());
+    var folder = context.files().frozen().resolve(context.ids().get().toString());
     try {
-      var manifest = LocalDisk.INSTANCE.read(copy.resolve(ShardSnapshotFileEntry.MANIFEST));
-      LocalDisk.INSTANCE.createFolder(folder);
+      var manifest = DISK.read(copy.resolve(ShardSnapshotFileEntry.MANIFEST));
+      DISK.createFolder(folder);
       for (var file : ShardSnapshotFileEntry.of(manifest)) {
-        LocalDisk.INSTANCE.createFolder(folder.resolve(file.path()).resolveSibling(""));
+        DISK.createFolder(folder.resolve(file.path()).resolveSibling(""));
         file.place(copy.resolve(file.path()), folder.resolve(file.path()));
       }
       var versions =
-          catalog
+          context
               .state()
               .collection(id.collection())
               .map(entry -> entry.config().versions())
@@ -81,18 +73,18 @@ public record SoleReplicaFiles(
           keepsKeys
               ? copied.replicaState()
               : ReplicaStateCodec.withoutReceipts(copied.replicaState());
-      LocalDisk.INSTANCE.replaceWithoutSync(
+      DISK.replaceWithoutSync(
           target,
           ManifestCodec.encode(
               (takesVectors ? copied.withVersions(versions) : copied).withReplicaState(state)));
-      Futures.join(files.adopt(id, folder, wanted));
+      Futures.join(context.files().adopt(id, folder, wanted));
     } finally {
-      LocalDisk.INSTANCE.delete(folder);
+      DISK.delete(folder);
     }
   }
 
   private boolean mayReplace(ReplicaId id, long catalogIndex) {
-    var entry = catalog.state().collection(id.collection()).orElse(null);
+    var entry = context.state().collection(id.collection()).orElse(null);
     if (entry == null || entry.resharding() != null) {
       return false;
     }
@@ -100,7 +92,7 @@ public record SoleReplicaFiles(
     if (restore != null && restore.since() > catalogIndex) {
       return false;
     }
-    return entry.stateAt(self, id.shard()).equals(Optional.of(ReplicaState.ACTIVE))
+    return entry.stateAt(context.self(), id.shard()).equals(Optional.of(ReplicaState.ACTIVE))
         && ((restore != null && restore.installs(id.shard()))
             || entry.replicas(id.shard()).size() == 1);
   }

@@ -6,9 +6,10 @@ import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.JsonChecksum;
 import io.sampo.cluster.backup.store.TemporaryFiles;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
@@ -16,7 +17,6 @@ import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.InputStream;
@@ -47,20 +47,20 @@ public final class StagedSnapshots {
       List<RestorePlan> plans,
       Map<String, String> aliases,
       RestoreSource.Retention retention,
-      @Nullable String qdrantArchive) {}
+      @Nullable String qdrantArchive) {
+    RestoreSource.Outline outline(UUID id) {
+      return new RestoreSource.Outline(
+          id, new RestoreEntry.Source.Snapshot(), plans, aliases, retention);
+    }
+  }
 
   private final TemporaryFiles files;
-  private final Catalog catalog;
-  private final SoleReplicaFiles replicaFiles;
-  private final MemoryBudget memory;
+  private final BackupContext context;
   private final Set<UUID> leftovers = ConcurrentHashMap.newKeySet();
 
-  public StagedSnapshots(
-      TemporaryFiles files, Catalog catalog, SoleReplicaFiles replicaFiles, MemoryBudget memory) {
-    this.files = files;
-    this.catalog = catalog;
-    this.replicaFiles = replicaFiles;
-    this.memory = memory;
+  public StagedSnapshots(BackupContext context) {
+    this.context = context;
+    files = context.temporary().sibling("restores");
     leftovers.addAll(files.operations());
   }
 
@@ -75,11 +75,12 @@ public final class StagedSnapshots {
       RestoreOptions options,
       Supplier<PinnedReplicaFiles> own) {
     return stage((id, folder) -> {
-      try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
+      try (var reserved = context.memory().open(MemoryBudget.Use.REQUEST)) {
         var header =
-            new SnapshotExtractor(catalog).extract(scope, archive, folder, options, own, reserved);
+            new SnapshotExtractor(context.catalog())
+                .extract(scope, archive, folder, options, own, reserved);
         var contents = store(id, scope, header, options, null);
-        return new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, true);
+        return new SampoSnapshotSource(context, contents.outline(id), folder, true);
       }
     });
   }
@@ -97,12 +98,12 @@ public final class StagedSnapshots {
       if (isTemporary) {
         ImmutableFileOperations.link(file, archive);
       }
-      var reader = QdrantSnapshot.open(archive, options.checksum(), folder, memory);
+      var reader = QdrantSnapshot.open(archive, options.checksum(), folder, context.memory());
       try {
-        var header = reader.header(scope, catalog.state());
-        reader.validate(RestorePlan.check(scope, header, catalog.state(), options.overwrites()));
+        var header = reader.header(scope, context.state());
+        reader.validate(RestorePlan.check(scope, header, context.state(), options.overwrites()));
         return new QdrantSnapshotSource(
-            id, store(id, scope, header, options, archive.toString()), reader);
+            store(id, scope, header, options, archive.toString()).outline(id), reader);
       } catch (BadSnapshotException | RuntimeException e) {
         reader.close();
         throw e;
@@ -134,7 +135,7 @@ public final class StagedSnapshots {
       RestoreOptions options,
       @Nullable String qdrantArchive)
       throws BadSnapshotException {
-    var state = catalog.state();
+    var state = context.state();
     var plans = RestorePlan.check(scope, header, state, options.overwrites());
     var existing =
         scope
@@ -166,7 +167,7 @@ public final class StagedSnapshots {
             entry
                     .holders(shard, ReplicaState::mayLeadWrites)
                     .anyMatch(peer -> !peer.equals(files.self()))
-                || replicaFiles.incarnations().hasListenerPoints(entry, shard))
+                || context.incarnations().hasListenerPoints(entry, shard))
         .collect(Collectors.toSet());
   }
 
@@ -182,8 +183,8 @@ public final class StagedSnapshots {
   public RestoreSource reopen(UUID id) {
     var folder = files.find(id).orElse(null);
     if (folder == null || !DISK.exists(folder.resolve(PLAN))) {
-      throw new RejectedException(
-          new Rejection.NotFound("The snapshot to restore is no longer on peer " + files.self()));
+      throw RejectedException.notFound(
+          "The snapshot to restore is no longer on peer " + files.self());
     }
     try {
       var plan = DISK.read(folder.resolve(PLAN));
@@ -191,9 +192,10 @@ public final class StagedSnapshots {
       var contents = CatalogCodec.read(plan, Contents.class);
       var archive = contents.qdrantArchive();
       return archive == null
-          ? new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, false)
+          ? new SampoSnapshotSource(context, contents.outline(id), folder, false)
           : new QdrantSnapshotSource(
-              id, contents, QdrantSnapshot.open(Path.of(archive), null, folder, memory));
+              contents.outline(id),
+              QdrantSnapshot.open(Path.of(archive), null, folder, context.memory()));
     } catch (BadSnapshotException e) {
       throw SnapshotExtractor.broken(e);
     }

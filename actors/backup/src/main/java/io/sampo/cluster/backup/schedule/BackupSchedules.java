@@ -5,12 +5,9 @@ import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.backup.SchedulesApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,43 +40,28 @@ public record BackupSchedules(
   @Override
   public CompletionStage<Boolean> put(String name, BackupSchedule schedule) {
     var state = catalog.state();
-    var rejection = rejection(state, name, schedule);
-    if (rejection.isPresent()) {
-      throw new RejectedException(rejection.get());
+    if (!StoredBackupSchedule.isValidName(name)) {
+      throw RejectedException.badInput(
+          "A schedule name has 1 to 64 ASCII letters, digits, `-` or `_`");
+    }
+    schedule.collections().forEach(state::require);
+    var old =
+        StoredBackupSchedule.find(state, name).map(StoredBackupSchedule::definition).orElse(null);
+    if (old == null && StoredBackupSchedule.all(state).size() >= MAX_SCHEDULES) {
+      throw RejectedException.badRequest(
+          "There can be at most " + MAX_SCHEDULES + " backup schedules");
     }
     var definition =
-        StoredBackupSchedule.find(state, name)
-            .map(StoredBackupSchedule::definition)
-            .map(
-                old -> new StoredBackupSchedule.Definition(old.id(), old.createdMillis(), schedule))
-            .orElseGet(
-                () -> new StoredBackupSchedule.Definition(ids.get(), clock.millis(), schedule));
+        old == null
+            ? new StoredBackupSchedule.Definition(ids.get(), clock.millis(), schedule)
+            : new StoredBackupSchedule.Definition(old.id(), old.createdMillis(), schedule);
     return propose.apply(StoredBackupSchedule.setDefinition(name, definition));
-  }
-
-  private static Optional<Rejection> rejection(
-      CatalogState state, String name, BackupSchedule schedule) {
-    if (!StoredBackupSchedule.isValidName(name)) {
-      return Optional.of(
-          new Rejection.BadInput("A schedule name has 1 to 64 ASCII letters, digits, `-` or `_`"));
-    }
-    for (var collection : schedule.collections()) {
-      if (state.resolve(collection).isEmpty()) {
-        return Optional.of(Rejection.NotFound.collection(collection));
-      }
-    }
-    if (StoredBackupSchedule.find(state, name).isEmpty()
-        && StoredBackupSchedule.all(state).size() >= MAX_SCHEDULES) {
-      return Optional.of(
-          new Rejection.BadRequest("There can be at most " + MAX_SCHEDULES + " backup schedules"));
-    }
-    return Optional.empty();
   }
 
   @Override
   public CompletionStage<Boolean> delete(String name) {
     if (StoredBackupSchedule.find(catalog.state(), name).isEmpty()) {
-      throw new RejectedException(new Rejection.NotFound("Backup schedule " + name + " not found"));
+      throw RejectedException.notFound("Backup schedule " + name + " not found");
     }
     return propose
         .apply(StoredBackupSchedule.setDefinition(name, null))

@@ -1,18 +1,14 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,13 +25,7 @@ import org.slf4j.LoggerFactory;
  * behind by another amount, and a point that a resharding has moved could be in neither of its
  * shards. A replica without a reachable in-sync one stays as it is. Methods block.
  */
-public record ListenerCatchUp(
-    PeerId self,
-    Catalog catalog,
-    ClusterMembershipView members,
-    WalCatchUp catchUp,
-    ReplicaClient others,
-    Scheduler scheduler) {
+public record ListenerCatchUp(BackupContext context) {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerCatchUp.class);
 
   /** Per shard. Longer than the failure detector needs to give up a source. */
@@ -71,18 +61,19 @@ public record ListenerCatchUp(
   void awaitCatalogOf(Map<PeerId, ReplicaId> sources) {
     sources.forEach((peer, id) -> {
       try {
-        long index = Futures.join(others.version(peer, id, CATALOG_TIMEOUT)).index();
-        Futures.join(catalog.await(index, CATALOG_TIMEOUT));
+        long index =
+            Futures.join(context.otherReplicas().version(peer, id, CATALOG_TIMEOUT)).index();
+        Futures.join(context.catalog().await(index, CATALOG_TIMEOUT));
       } catch (CompletionException e) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable(
-                "this peer may lack the metadata of peer " + peer + "; try again"));
+        throw RejectedException.shardUnavailable(
+            "this peer may lack the metadata of peer " + peer + "; try again");
       }
     });
   }
 
   /** Returns the source, or empty if there is none. */
   private Optional<PeerId> fetch(ReplicaId id) {
+    var scheduler = context.scheduler();
     long startNanos = scheduler.nanoTime();
     for (int attempt = 0; ; attempt++) {
       var entry = listening(id).orElse(null);
@@ -104,7 +95,7 @@ public record ListenerCatchUp(
       }
       var result =
           scheduler
-              .within(left, catchUp.from(source, id).toCompletableFuture().copy())
+              .within(left, context.catchUp().from(source, id).toCompletableFuture().copy())
               .handle((end, _) -> Optional.ofNullable(end))
               .join();
       if (result.filter(WalCatchUp.Result.CaughtUp.class::isInstance).isPresent()) {
@@ -118,24 +109,23 @@ public record ListenerCatchUp(
   }
 
   private Optional<CollectionEntry> listening(ReplicaId id) {
-    return catalog.state().collection(id.collection()).filter(entry -> listens(entry, id.shard()));
+    return context.state().collection(id.collection()).filter(entry -> listens(entry, id.shard()));
   }
 
   private boolean listens(CollectionEntry entry, ShardId shard) {
-    return entry.stateAt(self, shard).filter(ReplicaState.LISTENER::equals).isPresent();
+    return entry.stateAt(context.self(), shard).filter(ReplicaState.LISTENER::equals).isPresent();
   }
 
   private List<PeerId> sources(CollectionEntry entry, ShardId shard) {
     return entry
         .holders(shard, ReplicaState::mayLeadWrites)
-        .filter(peer -> members.allows(PeerUse.WORK, peer))
+        .filter(peer -> context.members().allows(PeerUse.WORK, peer))
         .toList();
   }
 
   private static RejectedException behind(CollectionEntry entry, ShardId shard) {
-    return new RejectedException(
-        new Rejection.ShardUnavailable(
-            "this listener's replica of shard %s of %s has yet to catch up; try again"
-                .formatted(shard, entry.name())));
+    return RejectedException.shardUnavailable(
+        "this listener's replica of shard %s of %s has yet to catch up; try again"
+            .formatted(shard, entry.name()));
   }
 }

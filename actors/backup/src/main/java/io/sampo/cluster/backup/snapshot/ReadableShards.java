@@ -6,7 +6,6 @@ import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
 import java.util.List;
@@ -43,13 +42,11 @@ public final class ReadableShards {
     var manifest = pinned.manifest();
     var subject = "shard " + pinned.shard() + " of " + entry.name();
     if (!ValidatedShardSnapshot.matches(manifest, NewVector.of(entry.config().params()))) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              subject + " has yet to apply a change of its vectors; try again"));
+      throw RejectedException.shardUnavailable(
+          subject + " has yet to apply a change of its vectors; try again");
     }
     if (!ReplicaStateCodec.isValid(manifest.replicaState())) {
-      throw new RejectedException(
-          new Rejection.Internal("the replica state of " + subject + " is invalid"));
+      throw RejectedException.internal("the replica state of " + subject + " is invalid");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
@@ -7,17 +8,15 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.handle.ReplicaHandle;
-import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
-import io.sampo.transfer.files.RemoteFileDownloader;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,27 +26,16 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Makes point-in-time copies of one Active replica per shard. Replicas have different files, so
  * every peer prefers the same one, which keeps backups incremental.
- *
- * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
-public record ReplicaFilePinner(
-    PeerId self,
-    ReplicaRegistry replicas,
-    Optional<RemoteFileDownloader> others,
-    Predicate<PeerId> canWork,
-    Path frozen,
-    Supplier<UUID> ids) {
+public record ReplicaFilePinner(BackupContext context) {
 
   /** A shard and a point-in-time copy of its files. */
   public record PinnedShard(CollectionEntry entry, ShardId shard, PinnedReplicaFiles files)
@@ -98,8 +86,8 @@ public record ReplicaFilePinner(
 
   private CompletionStage<PinnedReplicaFiles> holdOwn(
       CollectionEntry entry, ShardId shard, List<PeerId> holders, List<PeerId> suspects) {
-    var peers = holders.stream().filter(peer -> !peer.equals(self)).toList();
-    var own = here(entry, shard).filter(_ -> peers.isEmpty() || !suspects.contains(self));
+    var peers = holders.stream().filter(peer -> !peer.equals(context.self())).toList();
+    var own = here(entry, shard).filter(_ -> peers.isEmpty() || !suspects.contains(context.self()));
     if (own.isEmpty()) {
       return hold(entry, shard, peers, suspects);
     }
@@ -116,15 +104,13 @@ public record ReplicaFilePinner(
     var peers = new ArrayList<>(holders);
     Collections.rotate(peers, shard.value());
     peers.sort(Comparator.comparingInt(suspects::lastIndexOf));
-    var byLiveness = peers.stream().collect(Collectors.partitioningBy(canWork));
+    var byLiveness = peers.stream().collect(Collectors.partitioningBy(this::canWork));
     var candidates = new ArrayDeque<>(byLiveness.getOrDefault(true, List.of()));
     candidates.addAll(byLiveness.getOrDefault(false, List.of()));
     var none =
-        new RejectedException(
-            new Rejection.ShardUnavailable(
-                "shard %s of %s has no complete replica on a running peer%s"
-                    .formatted(
-                        shard, entry.name(), IncarnationRules.listenerAdvice(entry, shard))));
+        RejectedException.shardUnavailable(
+            "shard %s of %s has no complete replica on a running peer%s"
+                .formatted(shard, entry.name(), IncarnationRules.listenerAdvice(entry, shard)));
     return hold(entry.replica(shard), candidates, none);
   }
 
@@ -134,29 +120,31 @@ public record ReplicaFilePinner(
     if (replica.isPresent()) {
       return Futures.join(hold(entry.replica(shard), replica.get()));
     }
-    if (entry.stateAt(self, shard).isEmpty()) {
+    if (entry.stateAt(context.self(), shard).isEmpty()) {
       throw notLocal(shard);
     }
-    throw new RejectedException(
-        new Rejection.ShardUnavailable(
-            "this peer's replica of shard %s of %s is not whole; try again when it has recovered"
-                .formatted(shard, entry.name())));
+    throw RejectedException.shardUnavailable(
+        "this peer's replica of shard %s of %s is not whole; try again when it has recovered"
+            .formatted(shard, entry.name()));
   }
 
   /** Returns Qdrant's error for a shard of which this peer has no replica in any state. */
   static RejectedException notLocal(ShardId shard) {
-    return new RejectedException(
-        new Rejection.BadInput("Shard " + shard + " is not a local or queue proxy shard"));
+    return RejectedException.badInput("Shard " + shard + " is not a local or queue proxy shard");
   }
 
   private Optional<ReplicaHandle> here(CollectionEntry entry, ShardId shard) {
-    return replicas.find(entry.replica(shard)).filter(found -> found.state().holdsData());
+    return context.replicas().find(entry.replica(shard)).filter(found -> found.state().holdsData());
+  }
+
+  private boolean canWork(PeerId peer) {
+    return context.members().allows(PeerUse.WORK, peer);
   }
 
   private CompletionStage<PinnedReplicaFiles> hold(ReplicaId id, ReplicaHandle here) {
-    var folder = frozen.resolve(ids.get().toString());
+    var folder = context.files().frozen().resolve(context.ids().get().toString());
     return FrozenReplica.freeze(id, here, folder)
-        .<PinnedReplicaFiles>thenApply(files -> new PinnedReplicaFiles.Local(self, files))
+        .<PinnedReplicaFiles>thenApply(files -> new PinnedReplicaFiles.Local(context.self(), files))
         .exceptionallyComposeAsync(
             failure -> {
               LocalDisk.INSTANCE.delete(folder);
@@ -172,24 +160,26 @@ public record ReplicaFilePinner(
     if (peer == null) {
       return CompletableFuture.failedFuture(failure);
     }
-    if (peer.equals(self)) {
-      return replicas
+    if (peer.equals(context.self())) {
+      return context
+          .replicas()
           .find(replica)
           .filter(ReplicaFileSnapshotStore::isCurrentOrDamaged)
           .map(found -> hold(replica, found))
           .orElseGet(() -> CompletableFuture.failedFuture(failure))
           .exceptionallyCompose(cause -> hold(replica, peers, cause));
     }
-    var files = others.orElse(null);
+    var files = context.otherFiles().orElse(null);
     if (files == null) {
       return hold(replica, peers, failure); // this member of a cluster runs standalone
     }
     long hold =
-        ReplicaFileSnapshotStore.FIRST_NON_TRANSFER_ID | (ids.get().getMostSignificantBits() >>> 2);
+        ReplicaFileSnapshotStore.FIRST_NON_TRANSFER_ID
+            | (context.ids().get().getMostSignificantBits() >>> 2);
     return files
         .freeze(peer, replica, hold)
         .<PinnedReplicaFiles>thenApply(
             manifest -> new PinnedReplicaFiles.Remote(files, peer, replica, hold, manifest))
-        .exceptionallyCompose(cause -> hold(replica, peers, canWork.test(peer) ? cause : failure));
+        .exceptionallyCompose(cause -> hold(replica, peers, canWork(peer) ? cause : failure));
   }
 }

@@ -181,9 +181,8 @@ public record ShardCapture(
       listener.awaitCatalogOf(sources);
       if (!parts.stream().allMatch(part -> isUnchanged(part.entry()))
           || (selected.isLocal() && !shards.stream().allMatch(selector::isStillWhole))) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable(
-                "a resharding, restore, recovery or new vector changed the shards meanwhile; try again"));
+        throw RejectedException.shardUnavailable(
+            "a resharding, restore, recovery or new vector changed the shards meanwhile; try again");
       }
       shards.forEach(ReadableShards::requireRestorable);
       return new Capture(selected.state(), parts, shards);

@@ -3,25 +3,16 @@ package io.sampo.cluster.backup.snapshot;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 
 /** Looks up a snapshot request's collection and shard, and fails if they do not exist. */
 public final class SnapshotCollectionResolver {
   private SnapshotCollectionResolver() {}
 
-  /** Rejects the request if the collection is being resharded. */
-  public static void requireNotResharding(CollectionEntry entry) {
-    if (entry.resharding() != null) {
-      throw new RejectedException(RestoreRules.resharding(entry));
-    }
-  }
-
   public static void require(CollectionEntry entry, ShardId shard) {
     if (!entry.shards().containsKey(shard.value())) {
-      throw new RejectedException(new Rejection.NotFound("shard " + shard + " not found"));
+      throw RejectedException.notFound("shard " + shard + " not found");
     }
   }
 

@@ -2,18 +2,14 @@ package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.ShardCapture.Part;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.ShardKeyPlacement;
-import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
-import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,12 +25,7 @@ import java.util.Optional;
  * @param isListener true if this peer's node type is Listener
  */
 public record SnapshotSelector(
-    PeerId self,
-    boolean isListener,
-    Catalog catalog,
-    ReplicaRegistry replicas,
-    ListenerCatchUp listener,
-    Scheduler scheduler) {
+    BackupContext context, boolean isListener, ListenerCatchUp listener) {
   /** How long a snapshot waits for states that pass by themselves. */
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -42,14 +33,8 @@ public record SnapshotSelector(
 
   /** Waits, for a limited time, for replicas that are about to be whole or reachable. Blocks. */
   CatalogState awaitSettled(SnapshotScope scope) {
-    long startNanos = scheduler.nanoTime();
-    var state = catalog.state();
-    while (!isSettled(scope, state)
-        && scheduler.nanoTime() - startNanos < SETTLE_TIMEOUT.toNanos()) {
-      scheduler.pause(POLL).join();
-      state = catalog.state();
-    }
-    return state;
+    context.scheduler().pollUntil(SETTLE_TIMEOUT, POLL, () -> isSettled(scope, context.state()));
+    return context.state();
   }
 
   private boolean isSettled(SnapshotScope scope, CatalogState state) {
@@ -62,7 +47,7 @@ public record SnapshotSelector(
   private boolean isSettled(CollectionEntry entry, ShardId shard) {
     boolean opens =
         entry
-            .stateAt(self, shard)
+            .stateAt(context.self(), shard)
             .filter(state -> state.holdsData() || state == ReplicaState.INITIALIZING)
             .isPresent();
     return !opens || (whole(entry, shard).isPresent() && !listener.isCutOff(entry, shard));
@@ -81,11 +66,10 @@ public record SnapshotSelector(
     boolean isEmpty = parts.stream().allMatch(part -> part.shards().isEmpty());
     if (isEmpty && scope instanceof SnapshotScope.OfShard(_, var shard)) {
       if (!ReadableShards.of(parts.getFirst().entry()).contains(shard)) {
-        throw new RejectedException(
-            new Rejection.BadInput(
-                "Shard " + shard + " is being added or removed; the other shards have its points"));
+        throw RejectedException.badInput(
+            "Shard " + shard + " is being added or removed; the other shards have its points");
       }
-      if (parts.getFirst().entry().stateAt(self, shard).isEmpty()) {
+      if (parts.getFirst().entry().stateAt(context.self(), shard).isEmpty()) {
         throw ReplicaFilePinner.notLocal(shard);
       }
     }
@@ -105,23 +89,22 @@ public record SnapshotSelector(
   private void requireCopies(Part part, CatalogState state, boolean isEmpty) {
     var lacking =
         part.omitted().stream()
-            .filter(
-                shard -> isEmpty || ShardKeyPlacement.of(state, part.entry(), shard).allows(self))
+            .filter(shard ->
+                isEmpty || ShardKeyPlacement.of(state, part.entry(), shard).allows(context.self()))
             .findFirst();
     if (lacking.isPresent()) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "the snapshot would lack shard %s of %s, of which this listener has no replica; add one with replicate_shard"
-                  .formatted(lacking.get(), part.entry().name())));
+      throw RejectedException.shardUnavailable(
+          "the snapshot would lack shard %s of %s, of which this listener has no replica; add one with replicate_shard"
+              .formatted(lacking.get(), part.entry().name()));
     }
   }
 
   /** Returns true if the pinned replica has stayed whole, in the same incarnation. */
   boolean isStillWhole(ReplicaFilePinner.PinnedShard pinned) {
     var shard = pinned.shard();
-    return catalog.state().collection(pinned.entry().uuid()).stream()
+    return context.state().collection(pinned.entry().uuid()).stream()
         .allMatch(now ->
-            (!pinned.files().peer().equals(self) || whole(now, shard).isPresent())
+            (!pinned.files().peer().equals(context.self()) || whole(now, shard).isPresent())
                 && now.epochsOf(shard).incarnation()
                     == pinned.entry().epochsOf(shard).incarnation());
   }
@@ -138,7 +121,7 @@ public record SnapshotSelector(
       var replica = whole(entry, shard).filter(found -> !isListener || found.damage().isEmpty());
       if (replica.isPresent() && RestoreRules.unfilled(entry, shard).isEmpty()) {
         here.add(shard);
-      } else if (isListener || entry.stateAt(self, shard).isPresent()) {
+      } else if (isListener || entry.stateAt(context.self(), shard).isPresent()) {
         omitted.add(shard);
       }
     }
@@ -150,21 +133,20 @@ public record SnapshotSelector(
     if (unfilled.isPresent()) {
       throw new RejectedException(unfilled.get());
     }
-    var state = entry.stateAt(self, shard).orElse(null);
+    var state = entry.stateAt(context.self(), shard).orElse(null);
     if (state != null) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "the snapshot would lack shard %s of %s, whose replica on this peer is %s; try again when it has recovered"
-                  .formatted(shard, entry.name(), state.holdsData() ? "not open" : state.label())));
+      throw RejectedException.shardUnavailable(
+          "the snapshot would lack shard %s of %s, whose replica on this peer is %s; try again when it has recovered"
+              .formatted(shard, entry.name(), state.holdsData() ? "not open" : state.label()));
     }
   }
 
   /** The replica follows the catalog with a delay, so both must agree. */
   private Optional<ReplicaHandle> whole(CollectionEntry entry, ShardId shard) {
     return entry
-        .stateAt(self, shard)
+        .stateAt(context.self(), shard)
         .filter(ReplicaState::holdsData)
-        .flatMap(_ -> replicas.find(entry.replica(shard)))
+        .flatMap(_ -> context.replicas().find(entry.replica(shard)))
         .filter(replica -> replica.state().holdsData());
   }
 

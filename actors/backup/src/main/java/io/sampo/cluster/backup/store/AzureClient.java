@@ -23,7 +23,6 @@ import com.google.common.base.Throwables;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -239,9 +238,8 @@ final class AzureClient implements BucketClient {
 
   private <T> T send(String key, Supplier<T> request) throws IOException {
     if (REWRITTEN_KEY.matcher(key).find()) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Azure allows no backslash in a name, and no dot at the end of its parts: " + key));
+      throw RejectedException.badInput(
+          "Azure allows no backslash in a name, and no dot at the end of its parts: " + key);
     }
     try {
       return request.get();
@@ -260,10 +258,9 @@ final class AzureClient implements BucketClient {
   /** Shows only the error's code, because its text quotes signatures. */
   private BucketException toException(String key, int status, @Nullable String code) {
     if ("BlobArchived".equals(code)) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "%s is archived in %s; rehydrate the blob in Azure first"
-                  .formatted(key.substring(settings.prefix().length()), settings)));
+      throw RejectedException.badInput(
+          "%s is archived in %s; rehydrate the blob in Azure first"
+              .formatted(key.substring(settings.prefix().length()), settings));
     }
     return BucketException.ofResponse(
         status,

@@ -3,7 +3,6 @@ package io.sampo.cluster.backup.store;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -81,9 +80,8 @@ record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
   RejectedException toRejection(IOException error) {
     var reason =
         error instanceof BucketException ? error.getMessage() : "cannot be reached: " + error;
-    return new RejectedException(
-        new Rejection.Unavailable(
-            ErrorTextTruncator.abbreviate(
-                "The store of snapshots " + bucket + " " + reason, MAX_ERROR_BYTES)));
+    return RejectedException.unavailable(
+        ErrorTextTruncator.abbreviate(
+            "The store of snapshots " + bucket + " " + reason, MAX_ERROR_BYTES));
   }
 }

@@ -2,7 +2,6 @@ package io.sampo.cluster.backup.store;
 
 import io.sampo.runtime.IpNetwork;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -56,8 +55,7 @@ public record DownloadGuard(InetAddress client, int restPort) {
   }
 
   private static RejectedException forbidden(String target) {
-    return new RejectedException(
-        new Rejection.Forbidden(
-            "Snapshots are not fetched from " + target + ". Upload the file instead"));
+    return RejectedException.forbidden(
+        "Snapshots are not fetched from " + target + ". Upload the file instead");
   }
 }

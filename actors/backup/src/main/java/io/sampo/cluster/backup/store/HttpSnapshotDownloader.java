@@ -5,7 +5,6 @@ import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.io.BulkInputStream;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -41,13 +40,8 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
         .orElseThrow(() -> unexpectedStatus(from, HttpURLConnection.HTTP_NOT_MODIFIED));
   }
 
-  /** Posts a JSON document and returns the response body, or empty for status 304. */
-  public Optional<InputStream> ask(
-      URI from, DownloadGuard guard, byte[] json, @Nullable String apiKey, Path onto) {
-    return request(from, guard, json, apiKey, onto);
-  }
-
-  private Optional<InputStream> request(
+  /** Posts the JSON, if there is any, and returns the response body, or empty for status 304. */
+  public Optional<InputStream> request(
       URI from, DownloadGuard guard, byte @Nullable [] json, @Nullable String apiKey, Path onto) {
     var connection = connection(from, guard, apiKey);
     boolean streaming = false;
@@ -80,14 +74,12 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
 
   private HttpURLConnection connection(URI from, DownloadGuard guard, @Nullable String apiKey) {
     if (!LenientUrlParser.isHttp(from)) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              LenientUrlParser.redacted(from)
-                  + " is no http or https URL with a valid host and port"));
+      throw RejectedException.badRequest(
+          LenientUrlParser.redacted(from) + " is no http or https URL with a valid host and port");
     }
     if (apiKey != null && !HEADER_VALUE.matcher(apiKey).matches()) {
-      throw new RejectedException(
-          new Rejection.BadInput("api_key contains a line break or another control character"));
+      throw RejectedException.badInput(
+          "api_key contains a line break or another control character");
     }
     try {
       var url = LenientUrlParser.withoutUser(from);
@@ -123,9 +115,8 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
       @Override
       public int read(byte[] into, int at, int length) {
         if (!budget.hasRoom(DiskBudget.Use.BULK, length)) {
-          throw new RejectedException(
-              new Rejection.InsufficientStorage(
-                  "the snapshot at " + LenientUrlParser.redacted(from) + " does not fit"));
+          throw RejectedException.insufficientStorage(
+              "the snapshot at " + LenientUrlParser.redacted(from) + " does not fit");
         }
         try {
           int read = in.readNBytes(into, at, length);
@@ -145,12 +136,8 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
 
   /** As in Qdrant, a location that responds without a snapshot is the client's error. */
   private static RejectedException unexpectedStatus(URI from, int status) {
-    return new RejectedException(
-        new Rejection.BadInput(
-            "cannot fetch "
-                + LenientUrlParser.redacted(from)
-                + ": it answers with status "
-                + status));
+    return RejectedException.badInput(
+        "cannot fetch " + LenientUrlParser.redacted(from) + ": it answers with status " + status);
   }
 
   private RejectedException failed(URI from, IOException cause) {
@@ -162,8 +149,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
   }
 
   private static RejectedException failed(URI from, String reason) {
-    return new RejectedException(
-        new Rejection.Internal(
-            "Http request error: cannot fetch " + LenientUrlParser.redacted(from) + ": " + reason));
+    return RejectedException.internal(
+        "Http request error: cannot fetch " + LenientUrlParser.redacted(from) + ": " + reason);
   }
 }

@@ -3,7 +3,6 @@ package io.sampo.cluster.backup.store;
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -101,10 +100,9 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
                         .ifMatch(tag)
                         .overrideConfiguration(headers)));
           } catch (InvalidObjectStateException _) {
-            throw new RejectedException(
-                new Rejection.BadInput(
-                    "%s is archived in %s; restore the object in S3 first"
-                        .formatted(name(key), settings)));
+            throw RejectedException.badInput(
+                "%s is archived in %s; restore the object in S3 first"
+                    .formatted(name(key), settings));
           }
         });
     var response = content.response();
@@ -338,6 +336,6 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
   }
 
   private static RejectedException failed(String reason) {
-    return new RejectedException(new Rejection.Unavailable("The store of snapshots " + reason));
+    return RejectedException.unavailable("The store of snapshots " + reason);
   }
 }

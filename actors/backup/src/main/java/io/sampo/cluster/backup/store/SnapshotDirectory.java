@@ -4,7 +4,6 @@ import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,8 +69,7 @@ public record SnapshotDirectory(SnapshotStore store, String folder) {
     boolean mayBe =
         name.endsWith(SnapshotNames.SUFFIX) && name.indexOf('/') < 0 && name.indexOf('\0') < 0;
     return (mayBe ? store.find(place(name)) : Optional.<StoredFile>empty())
-        .orElseThrow(
-            () -> new RejectedException(new Rejection.NotFound("Snapshot " + name + " not found")));
+        .orElseThrow(() -> RejectedException.notFound("Snapshot " + name + " not found"));
   }
 
   public boolean isTaken(String name) {

@@ -4,7 +4,6 @@ import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
@@ -26,13 +25,11 @@ public final class SnapshotRecoveryUrlResolver {
   public static String inBucket(URI location, BucketSettings bucket) {
     var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
     if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
-      throw new RejectedException(
-          new Rejection.Forbidden("Snapshots are only taken from the bucket " + bucket));
+      throw RejectedException.forbidden("Snapshots are only taken from the bucket " + bucket);
     }
     var name = key.substring(bucket.prefix().length());
     if (name.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.BadRequest("The URL names no file in the bucket " + bucket));
+      throw RejectedException.badRequest("The URL names no file in the bucket " + bucket);
     }
     return name;
   }
@@ -40,30 +37,26 @@ public final class SnapshotRecoveryUrlResolver {
   /** Resolves a file URL, following symlinks. Rejects paths outside the snapshots folder. */
   public static Path file(URI location, Path snapshots) {
     if (!"file".equalsIgnoreCase(location.getScheme())) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "URL %s with scheme %s is not supported"
-                  .formatted(LenientUrlParser.redacted(location), location.getScheme())));
+      throw RejectedException.badRequest(
+          "URL %s with scheme %s is not supported"
+              .formatted(LenientUrlParser.redacted(location), location.getScheme()));
     }
     var path = path(location);
     if (path == null) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "Invalid snapshot URI, file path must be absolute or on localhost"));
+      throw RejectedException.badRequest(
+          "Invalid snapshot URI, file path must be absolute or on localhost");
     }
     var stored = UnpackedSnapshot.canOpen(path) ? path : byCollectionName(path, snapshots);
     if (!UnpackedSnapshot.canOpen(stored)) {
-      throw new RejectedException(
-          new Rejection.BadRequest("Snapshot file \"" + path + "\" does not exist"));
+      throw RejectedException.badRequest("Snapshot file \"" + path + "\" does not exist");
     }
     var real = ImmutableFileOperations.real(stored);
     if (!real.startsWith(
         ImmutableFileOperations.isFolder(snapshots)
             ? ImmutableFileOperations.real(snapshots)
             : snapshots.toAbsolutePath())) {
-      throw new RejectedException(
-          new Rejection.Forbidden(
-              "Snapshot file path must be inside the snapshots directory \"" + snapshots + "\""));
+      throw RejectedException.forbidden(
+          "Snapshot file path must be inside the snapshots directory \"" + snapshots + "\"");
     }
     return real;
   }

@@ -11,7 +11,6 @@ import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,9 +87,8 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
           var cause = Futures.cause(failure);
           throw cause instanceof RejectedException rejected
               ? rejected
-              : new RejectedException(
-                  new Rejection.ShardUnavailable(
-                      "peer %s does not respond: %s".formatted(peer, cause.getMessage())));
+              : RejectedException.shardUnavailable(
+                  "peer %s does not respond: %s".formatted(peer, cause.getMessage()));
         });
   }
 

@@ -30,10 +30,10 @@ class ArchiverClientTest {
   private static final InstantSource CLOCK = InstantSource.fixed(Instant.EPOCH);
 
   private final ClusterMembershipView members = ClusterMembershipView.alone(SELF);
-  private final ArchiveCatalog archives =
-      new ArchiveCatalog(
-          new Catalog(claimed(), SystemScheduler.INSTANCE), members, ClusterClock.trusting(CLOCK));
-  private final RunningArchivers archivers = new RunningArchivers(archives, Duration.ofSeconds(1));
+  private final Catalog catalog = new Catalog(claimed(), SystemScheduler.INSTANCE);
+  private final ClusterClock clock = ClusterClock.trusting(CLOCK);
+  private final RunningArchivers archivers =
+      new RunningArchivers(catalog, clock, Duration.ofSeconds(1));
   private final CompletableFuture<Boolean> flushed = new CompletableFuture<>();
 
   @Test
@@ -61,13 +61,18 @@ class ArchiverClientTest {
             new DisabledRaftGroup(MemberId.of(SELF, 0), 0),
             (_, _) -> new CompletableFuture<>(),
             ProtocolVersionCheck.alone(),
-            archives.catalog(),
+            catalog,
             SELF,
             CLOCK,
             () -> new UUID(7, 7),
             scheduler);
     return new ArchiverClient(
-            archives, archivers, commands, new PeerTasks(peers, members, scheduler), Runnable::run)
+            catalog,
+            clock,
+            archivers,
+            commands,
+            new PeerTasks(peers, members, scheduler),
+            Runnable::run)
         .around(
             new CatalogCommand.DeleteCollection("c"), () -> CompletableFuture.completedStage(true))
         .toCompletableFuture();

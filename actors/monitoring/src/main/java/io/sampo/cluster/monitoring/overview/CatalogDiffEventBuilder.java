@@ -88,18 +88,7 @@ final class CatalogDiffEventBuilder {
    * such as the progress of a load. The settings that a client sets there are also stored apart.
    */
   private static CollectionConfig settingsOf(CollectionEntry entry) {
-    var config = entry.config();
-    return new CollectionConfig(
-        config.params(),
-        config.hnsw(),
-        config.optimizers(),
-        config.wal(),
-        config.quantization(),
-        config.strictMode(),
-        null,
-        config.rescoring(),
-        config.settings(),
-        config.versions());
+    return entry.config().withMetadata(null);
   }
 
   private void resharding(CollectionEntry old, CollectionEntry entry) {

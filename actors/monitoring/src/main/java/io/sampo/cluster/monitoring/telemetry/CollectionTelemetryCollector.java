@@ -30,47 +30,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Collects collection telemetry on this peer, with details for its local replicas. Thread-safe. */
-public final class CollectionTelemetryCollector {
-  private final Dependencies dependencies;
-
-  /**
-   * The services from which collection telemetry is collected. Replica statistics are computed on
-   * the {@code management} executor.
-   */
-  public record Dependencies(
-      PeerId self,
-      Catalog catalog,
-      ReplicaRegistry replicas,
-      RemoteCallMetricsRecorder calls,
-      CollectionLoadTimes openings,
-      SnapshotCounts.Source snapshots,
-      Executor management) {}
-
-  public CollectionTelemetryCollector(Dependencies dependencies) {
-    this.dependencies = dependencies;
-  }
+/**
+ * Collects collection telemetry on this peer, with details for its local replicas. Thread-safe.
+ *
+ * @param management computes the statistics of replicas
+ */
+public record CollectionTelemetryCollector(
+    PeerId self,
+    Catalog catalog,
+    ReplicaRegistry replicas,
+    RemoteCallMetricsRecorder calls,
+    CollectionLoadTimes openings,
+    SnapshotCounts.Source snapshots,
+    Executor management) {
 
   public int collectionCount() {
-    return dependencies.catalog().state().collections().size();
+    return catalog.state().collections().size();
   }
 
   /** Returns true if a collection or alias with this name exists. */
   public boolean exists(String nameOrAlias) {
-    return dependencies.catalog().state().resolve(nameOrAlias).isPresent();
+    return catalog.state().resolve(nameOrAlias).isPresent();
   }
 
   /** Returns the telemetry of all collections, sorted by name. */
   public CompletionStage<List<CollectionTelemetry>> collections() {
-    return CompletableFuture.supplyAsync(this::read, dependencies.management());
+    return CompletableFuture.supplyAsync(this::read, management);
   }
 
   private List<CollectionTelemetry> read() {
-    var entries = dependencies.catalog().state().collections().values();
-    var replicas = new HashSet<Object>();
-    entries.forEach(entry -> entry.shardIds().forEach(id -> replicas.add(entry.replica(id))));
-    dependencies.calls().retainOnly(replicas::contains);
-    dependencies.snapshots().retainOnly(dependencies.catalog().state().collections().keySet());
+    var entries = catalog.state().collections().values();
+    var existing = new HashSet<Object>();
+    entries.forEach(entry -> entry.shardIds().forEach(id -> existing.add(entry.replica(id))));
+    calls.retainOnly(existing::contains);
+    snapshots.retainOnly(catalog.state().collections().keySet());
     return entries.stream()
         .sorted(Comparator.comparing(CollectionEntry::name))
         .map(this::collection)
@@ -81,13 +74,13 @@ public final class CollectionTelemetryCollector {
     return new CollectionTelemetry(
         entry.name(),
         entry.config(),
-        dependencies.openings().of(entry.uuid()),
+        openings.of(entry.uuid()),
         entry.shardIds().stream().map(shard -> shard(entry, shard)).toList(),
         entry.transfers().stream()
             .map(TransferEntry::info)
             .sorted(Comparator.comparingInt(TransferInfo::shardId))
             .toList(),
-        dependencies.snapshots().of(entry.name()),
+        snapshots.of(entry.name()),
         entry.resharding() == null ? null : resharding(entry.resharding()));
   }
 
@@ -102,15 +95,14 @@ public final class CollectionTelemetryCollector {
     Map<Long, ReplicaState> states = entry.replicas(id);
     var remote = new ArrayList<Remote>();
     for (var peer : states.keySet().stream().sorted().map(PeerId::new).toList()) {
-      if (!peer.equals(dependencies.self())) {
-        var calls = dependencies.calls().calls(peer, entry.replica(id));
-        remote.add(new Remote(peer, calls.searches(), calls.updates()));
+      if (!peer.equals(self)) {
+        var made = calls.calls(peer, entry.replica(id));
+        remote.add(new Remote(peer, made.searches(), made.updates()));
       }
     }
     var local =
-        states.containsKey(dependencies.self().value())
-            ? dependencies
-                .replicas()
+        states.containsKey(self.value())
+            ? replicas
                 .find(entry.replica(id))
                 .filter(replica -> replica.damage().isEmpty())
                 .map(replica -> local(entry, id, replica))

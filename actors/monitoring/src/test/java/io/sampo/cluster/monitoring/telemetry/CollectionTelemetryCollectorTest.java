@@ -43,14 +43,13 @@ class CollectionTelemetryCollectorTest {
       new RemoteCallMetricsRecorder(InstantSource.system(), System::nanoTime);
   private final CollectionTelemetryCollector telemetry =
       new CollectionTelemetryCollector(
-          new CollectionTelemetryCollector.Dependencies(
-              SELF,
-              catalog,
-              RegistryFixture.empty(),
-              calls,
-              new CollectionLoadTimes(System::nanoTime),
-              new NoSnapshots(),
-              Runnable::run));
+          SELF,
+          catalog,
+          RegistryFixture.empty(),
+          calls,
+          new CollectionLoadTimes(System::nanoTime),
+          new NoSnapshots(),
+          Runnable::run);
 
   @Test
   void tellsWhereReplicasAreAndHowTheyAre() {

@@ -4,7 +4,6 @@ import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -189,12 +188,10 @@ public final class HttpRemote implements Remote {
   }
 
   private RejectedException rejected(String what) {
-    return new RejectedException(
-        new Rejection.BadRequest("Remote `%s` %s".formatted(settings.name(), what)));
+    return RejectedException.badRequest("Remote `%s` %s".formatted(settings.name(), what));
   }
 
   private RejectedException unavailable(String what) {
-    return new RejectedException(
-        new Rejection.ShardUnavailable("Remote `%s` %s".formatted(settings.name(), what)));
+    return RejectedException.shardUnavailable("Remote `%s` %s".formatted(settings.name(), what));
   }
 }

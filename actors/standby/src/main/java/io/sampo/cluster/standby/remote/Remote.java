@@ -10,6 +10,11 @@ public interface Remote {
    */
   <R> R call(SourceRequest<R> request);
 
+  /** Requests a full listing. */
+  default Listing list() {
+    return call(new SourceRequest.ListCollections(-1));
+  }
+
   /** Sends the next requests to another peer, if one is known. */
   default void avoidPeer() {}
 }

@@ -9,7 +9,6 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +40,8 @@ public final class SourceCodec {
     } catch (IOException _) {
       // The error below omits Jackson's message, which would name classes and quote the body.
     }
-    throw new RejectedException(
-        new Rejection.BadRequest(
-            "The body is not a request of a standby cluster of Sampo 0.6.0 or later"));
+    throw RejectedException.badRequest(
+        "The body is not a request of a standby cluster of Sampo 0.6.0 or later");
   }
 
   /** Decodes the {@code result} of a REST response. */
