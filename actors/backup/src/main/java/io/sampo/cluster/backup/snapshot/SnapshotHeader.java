@@ -97,8 +97,12 @@ public record SnapshotHeader(
           entry.resharding() != null,
           entry.keys().stream()
               .map(key -> ShardKeyProperties.of(entry, key))
-              .filter(key -> key.replicas() != null)
+              .filter(Content::needsProperties)
               .toList());
+    }
+
+    private static boolean needsProperties(ShardKeyProperties key) {
+      return key.unfilled() || key.replicas() != null || !key.placement().isEmpty();
     }
 
     /** Returns the properties of all keys: those in {@code keys}, and then the unfilled ones. */
@@ -129,7 +133,7 @@ public record SnapshotHeader(
       var properties =
           allKeys().stream()
               .map(key -> key.withPlacement(peersOf.apply(key.key())))
-              .filter(key -> key.replicas() != null || !key.placement().isEmpty())
+              .filter(Content::needsProperties)
               .toList();
       return new Content(
           name, config, indexes, keys, shardCount, shards, foreignPoints, properties);

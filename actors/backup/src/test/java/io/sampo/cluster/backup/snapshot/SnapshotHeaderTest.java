@@ -7,18 +7,33 @@ import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.ShardingMethod;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a header describes a collection that is being resharded. */
+/** Tests how a header describes a collection whose points are still moving. */
 class SnapshotHeaderTest {
+  @Test
+  void anUnfilledShardKeyWithOneReplicaIsListed() {
+    var create =
+        ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.PARTIAL, List.of(List.of(1)));
+    var keyed = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of(create));
+
+    var content = SnapshotHeader.Content.of(keyed, List.of()).withPlacements(_ -> List.of());
+
+    assertThat(content.allKeys())
+        .singleElement()
+        .matches(key -> key.unfilled() && key.key().equals(ShardKeyFixtures.A));
+  }
+
   @Test
   void eachPointIsRestoredOnlyFromItsOwnerInTheReadRing() {
     var replicas = Map.of(1L, ReplicaState.ACTIVE);
