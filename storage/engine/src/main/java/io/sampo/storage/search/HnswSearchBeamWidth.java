@@ -22,8 +22,8 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
    */
   private static final int DEVIATIONS = 3;
 
-  /** Above this size, the default ef grows with the fourth root of a graph's rows. */
-  private static final int LARGE_GRAPH_ROWS = 500_000;
+  /** Above this size, the default ef grows with the fourth root of a shard's linked rows. */
+  private static final int LARGE_SHARD_ROWS = 125_000;
 
   /** A shard with this many points gets the whole default ef, however many others there are. */
   private static final int FULL_BEAM_POINTS = 100_000;
@@ -52,11 +52,13 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
   }
 
   /**
-   * Returns the default ef. It grows slowly with a large graph, so that recall stays the same, and
+   * Returns the default ef. It grows slowly with a large shard, so that recall stays the same, and
    * stays ahead of a large limit, whose last hits would otherwise be missed.
+   *
+   * @param linked the rows of all the shard's graphs, because {@link #of} divides ef among them
    */
-  static long defaultEf(int efConstruct, int linked, int limit) {
-    double size = Math.max(1, (double) linked / LARGE_GRAPH_ROWS);
+  static long defaultEf(int efConstruct, long linked, int limit) {
+    double size = Math.max(1, (double) linked / LARGE_SHARD_ROWS);
     long ef = Math.round(efConstruct * Math.sqrt(Math.sqrt(size)));
     return Math.max(ef, limit + Math.max(limit / 3, (limit - ef) / 2));
   }
@@ -69,7 +71,7 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
    * @param fraction the part of all points that the shard has
    * @param points the number of points in the shard
    */
-  static long defaultEf(int efConstruct, int linked, int limit, double fraction, long points) {
+  static long defaultEf(int efConstruct, long linked, int limit, double fraction, long points) {
     if (fraction >= 1) {
       return defaultEf(efConstruct, linked, limit);
     }

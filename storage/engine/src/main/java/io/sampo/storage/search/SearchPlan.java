@@ -126,6 +126,9 @@ public final class SearchPlan {
   /** The number of points in the shard. */
   private long shardPoints;
 
+  /** The number of rows in the shard's graphs of this vector. */
+  private long shardLinked;
+
   /**
    * True if any segment has a graph, which makes the result approximate anyway. Segments without
    * one then use a quantized scan, whose recall is far higher than a graph's.
@@ -229,11 +232,13 @@ public final class SearchPlan {
     }
     double matches = plans.stream().mapToDouble(SearchPlan::estimateMatches).sum();
     long points = views.stream().mapToLong(SegmentView::live).sum();
+    long linked = plans.stream().mapToLong(SearchPlan::countLinked).sum();
     var searchers = new ArrayList<SegmentSearchStrategy>();
     var cold = new ArrayList<ColdSegment>();
     for (var plan : plans) {
       plan.share = plan.estimateMatches() / matches;
       plan.shardPoints = points;
+      plan.shardLinked = linked;
       var segment = plan.planColdSearch();
       var searcher = segment == null ? plan.choose() : null;
       if (segment != null) {
@@ -260,6 +265,11 @@ public final class SearchPlan {
 
   private double estimateMatches() {
     return FilterMatchingRows.estimate(view, filter);
+  }
+
+  private int countLinked() {
+    var graph = view.segment().vectors(slot).graph();
+    return graph == null ? 0 : graph.linked();
   }
 
   private static List<Integer> searchOrder(List<SegmentView> views, VectorField field) {
@@ -588,7 +598,7 @@ public final class SearchPlan {
   private long defaultEf(GraphIndex graph, double accepted) {
     long ef = defaultEf(graph);
     return !filter.exact() && accepted < SELECTIVE
-        ? Math.max(ef, 2 * HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked(), 1))
+        ? Math.max(ef, 2 * HnswSearchBeamWidth.defaultEf(graph.settings().ef(), shardLinked, 1))
         : ef;
   }
 
@@ -596,7 +606,7 @@ public final class SearchPlan {
   private long defaultEf(GraphIndex graph) {
     var search = query.search();
     return HnswSearchBeamWidth.defaultEf(
-        graph.settings().ef(), graph.linked(), search.limit(), search.fraction(), shardPoints);
+        graph.settings().ef(), shardLinked, search.limit(), search.fraction(), shardPoints);
   }
 
   /** Returns true if the request enables ACORN and the filter's selectivity suits it. */

@@ -29,10 +29,11 @@ class HnswSearchBeamWidthTest {
   }
 
   @Test
-  void widensTheDefaultForLargeGraphsAndLimits() {
+  void widensTheDefaultForLargeShardsAndLimits() {
     assertThat(HnswSearchBeamWidth.defaultEf(100, 1_000, 10)).isEqualTo(100);
-    assertThat(HnswSearchBeamWidth.defaultEf(100, 500_000, 100)).isEqualTo(133);
-    assertThat(HnswSearchBeamWidth.defaultEf(100, 8_000_000, 10)).isEqualTo(200);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 125_000, 100)).isEqualTo(133);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 500_000, 10)).isEqualTo(141);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 5_000_000, 10)).isEqualTo(251);
     assertThat(HnswSearchBeamWidth.defaultEf(100, 100_000, 1_000)).isEqualTo(1_450);
   }
 
