@@ -140,6 +140,7 @@ public final class Datetimes {
     private boolean blanks() {
       int start = at;
       while (at < text.length()
+          && !isDigit()
           && (Character.isWhitespace(text.charAt(at)) || Character.isSpaceChar(text.charAt(at)))) {
         at++;
       }
