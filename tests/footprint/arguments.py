@@ -10,6 +10,7 @@ from pathlib import Path
 
 from .aging import LAYOUTS
 from .catalog import KINDS, select
+from .chores import CHORES
 from .filters import FILTERS
 from .heavy_work import PAIRS
 from .layouts import CLUSTER_LAYOUTS, NODE_LAYOUTS
@@ -18,14 +19,17 @@ from .neighbours import CASES
 from .quantized import SHARD_COUNTS
 from .rest import Json
 from .scenario import PARTS
+from .tiers import TIERS
 
 # By scenario, the names among which `--only` selects.
 SELECTABLE: dict[str, Iterable[str]] = {
     "kinds": KINDS,
     "growth": KINDS,
+    "chores": CHORES,
     "filters": FILTERS,
     "aging": LAYOUTS,
     "quantized": SHARD_COUNTS,
+    "tiers": TIERS,
     "shards": NODE_LAYOUTS,
     "replicas": CLUSTER_LAYOUTS,
     "neighbours": [*CASES, *PAIRS],

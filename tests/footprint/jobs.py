@@ -51,19 +51,23 @@ def work_seconds(server: Server) -> float:
     return server.cpu_seconds() - server.compiler_cpu_seconds()
 
 
-def once(server: Server, options: Options, label: str, job: Call) -> Steps:
+def once(server: Server, options: Options, label: str, job: Call, name: str = NAME) -> Steps:
     """Measures a job together with the indexing that it causes."""
     yield Turn()
     await_quiet(server, options)
     before = work_seconds(server)
     job()
-    await_index(server, green_seconds=options.scaled(GREEN_SECONDS) / 3)
+    await_index(server, name, options.scaled(GREEN_SECONDS) / 3)
     yield f"{label}: CPU s", work_seconds(server) - before
 
 
 def repeatedly(server: Server, options: Options, label: str, calls: list[Call]) -> Steps:
-    """Measures one call, as the median of several rounds after a warm-up."""
     await_quiet(server, options)
+    yield from in_rounds(server, options, label, calls)
+
+
+def in_rounds(server: Server, options: Options, label: str, calls: list[Call]) -> Steps:
+    """Measures one call, as the median of several rounds after a warm-up."""
     endless, rounds = cycle(calls), []
     for seconds in (WARM_UP_SECONDS, *[ROUND_SECONDS] * ROUNDS):
         yield Turn()

@@ -66,15 +66,21 @@ class Cgroup:
 
     @contextmanager
     def applied(self, server: Server, cache_mb: float, start: Callable[[], None]) -> Iterator[None]:
+        with self.container(server, cache_mb + START_ANONYMOUS_MB):
+            start()
+            self._set_limit(cache_mb + server.anonymous_mb())
+            yield
+
+    @contextmanager
+    def container(self, server: Server, megabytes: float) -> Iterator[None]:
+        """Gives each start of the server that much memory, for its process and its page cache."""
         self.folder.mkdir()
         try:
             if self._swap.exists():
                 self._swap.write_text("0")
-            self._set_limit(cache_mb + START_ANONYMOUS_MB)
+            self._set_limit(megabytes)
             procs = self.folder / "cgroup.procs"
             server.wrapper = ["sh", "-c", 'echo $$ >"$0" && exec "$@"', str(procs)]
-            start()
-            self._set_limit(cache_mb + server.anonymous_mb())
             yield
             server.stop()
         finally:

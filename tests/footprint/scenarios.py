@@ -8,6 +8,7 @@ import numpy as np
 from qdrant_client import grpc as api
 
 from .aging import aging
+from .chores import chores
 from .cluster import cluster, edits, election, failover, keys, restart
 from .cold import first_searches, quiet, writes
 from .commands import import_command, load_command
@@ -36,6 +37,7 @@ from .server import Server
 from .sparse import sparse
 from .standby import standby
 from .tenants import reopen, tenant_collections, tenant_keys
+from .tiers import tiers
 from .traffic import Traffic
 from .trickle import trickle
 from .workload import (
@@ -242,9 +244,9 @@ SCENARIOS: dict[str, Scenario] = {
     scenario.__name__: scenario
     for scenario in (
         *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
-        *(curve, saturate, filters, scarce, quantized),
+        *(curve, saturate, filters, scarce, tiers, quantized),
         *(many, fields, bm25, narrow, churn, multivectors),
-        *(chunks, tokens, learned_sparse, datatypes, tiny),
+        *(chunks, tokens, learned_sparse, datatypes, tiny, chores),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(warm_load, load_command, import_command),
         *(shards, replicas, second_replica, neighbours, trickle, sparse),
