@@ -189,6 +189,6 @@ final class FormFieldReader {
   }
 
   static RejectedException fault(String problem) {
-    return new RejectedException(new Rejection.BadRequest("the form " + problem));
+    return RejectedException.badRequest("the form " + problem);
   }
 }

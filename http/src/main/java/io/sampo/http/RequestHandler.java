@@ -40,7 +40,6 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -234,7 +233,7 @@ final class RequestHandler {
     var route = call.match().route();
     var rejection = call.rights().rejection(route.access(), call.collection());
     if (rejection.isPresent()) {
-      var failure = new RejectedException(new Rejection.Forbidden(rejection.get()));
+      var failure = RejectedException.forbidden(rejection.get());
       return done(
           request,
           route.name(),

@@ -18,7 +18,6 @@ import io.sampo.grpc.transport.Cancellation;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -148,7 +147,7 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
   private CompletionStage<A> serve(Call<Q> call, Grant grant, @Nullable String collection) {
     var rejection = call.rights().rejection(method.access(), collection);
     if (rejection.isPresent()) {
-      throw new RejectedException(new Rejection.Forbidden(rejection.get()));
+      throw RejectedException.forbidden(rejection.get());
     }
     if (method.access() == RequiredAccess.OPEN) {
       call.context().place().close();

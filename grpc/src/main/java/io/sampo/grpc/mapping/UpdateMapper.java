@@ -9,7 +9,6 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
 import java.util.List;
@@ -79,8 +78,7 @@ public final class UpdateMapper {
     var names =
         List.copyOf(ProtoFields.require(m, "vectors", Points.VectorsSelector.class).getNamesList());
     return switch (ProtoFields.get(m, "points_selector", PointSelector.class)) {
-      case null ->
-          throw new RejectedException(new Rejection.BadRequest("No filter or points provided"));
+      case null -> throw RejectedException.badRequest("No filter or points provided");
       case PointSelector.Ids(var ids) ->
           new UpdateRequest.DeleteVectors(ids, null, names, shardKey);
       case PointSelector.Matching(var filter) ->

@@ -22,7 +22,6 @@ import io.sampo.http.json.request.ClusterOperationReader;
 import io.sampo.http.json.response.ClusterStatusWriter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -73,10 +72,9 @@ public record ClusterRoutes(ClusterApi cluster) {
     boolean drain = RequestParamParser.bool(call, "drain");
     var timeout = timeout(call);
     if (force && drain) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "`force` removes a peer with its replicas, `drain` moves them away first: choose"
-                  + " one"));
+      throw RejectedException.badRequest(
+          "`force` removes a peer with its replicas, `drain` moves them away first: choose"
+              + " one");
     }
     return peer(
         call,

@@ -20,7 +20,6 @@ import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.OptimizerStatusJsonWriter;
 import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -116,9 +115,8 @@ public record CollectionRoutes(CollectionsApi collections) {
     var index = body(call, FieldSchemaReader::read);
     var schema = index.schema();
     if (schema == null) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "Can't auto-detect field type, please specify `field_schema` in the request"));
+      throw RejectedException.badRequest(
+          "Can't auto-detect field type, please specify `field_schema` in the request");
     }
     return later(
         collections.createFieldIndex(name, index.field(), schema, options),

@@ -27,7 +27,6 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -183,16 +182,14 @@ public record PointRoutes(PointsApi points) {
       return PointId.num(Long.parseUnsignedLong(text));
     } catch (NumberFormatException _) {
       return PointId.parseUuid(text)
-          .orElseThrow(() ->
-              new RejectedException(
-                  new Rejection.BadInput("Can not recognize \"" + text + "\" as point id")));
+          .orElseThrow(
+              () -> RejectedException.badInput("Can not recognize \"" + text + "\" as point id"));
     }
   }
 
   private static PointRecord only(List<PointRecord> found, PointId id) {
     if (found.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.NotFound("Point with id " + id + " does not exists!"));
+      throw RejectedException.notFound("Point with id " + id + " does not exists!");
     }
     return found.getFirst();
   }

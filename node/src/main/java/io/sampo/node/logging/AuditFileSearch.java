@@ -7,7 +7,6 @@ import io.sampo.cluster.api.access.AuditMethods;
 import io.sampo.cluster.api.access.AuditQuery;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +73,7 @@ final class AuditFileSearch {
                 return parse(line).filter(query::matches).stream();
               }));
     } catch (IOException | UncheckedIOException e) {
-      throw new RejectedException(new Rejection.Internal("cannot read the audit log: " + e));
+      throw RejectedException.internal("cannot read the audit log: " + e);
     }
   }
 

@@ -15,7 +15,6 @@ import io.sampo.node.config.AuditKeys;
 import io.sampo.node.startup.StartFailure;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,9 +114,8 @@ public final class JsonAuditLog implements AuditLog {
   @Override
   public List<AuditEntry> search(AuditQuery query, Deadline deadline) {
     if (!config.get(AuditKeys.OUTPUT).hasFiles()) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "The audit log can only be searched if " + AuditKeys.OUTPUT + " is file or both"));
+      throw RejectedException.badRequest(
+          "The audit log can only be searched if " + AuditKeys.OUTPUT + " is file or both");
     }
     return AuditFileSearch.search(folder, query, deadline);
   }

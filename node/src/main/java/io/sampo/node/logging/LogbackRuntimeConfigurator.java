@@ -18,7 +18,6 @@ import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator.Settings;
 import io.sampo.node.config.LogKeys;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -125,8 +124,7 @@ public final class LogbackRuntimeConfigurator implements RuntimeLoggingConfigura
       stream.setContext(context);
       appender.setOutputStream(stream);
     } catch (IOException e) {
-      throw new RejectedException(
-          new Rejection.Internal("cannot open the log file " + e.getMessage()));
+      throw RejectedException.internal("cannot open the log file " + e.getMessage());
     }
     return started(appender, DISK, output);
   }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.collections.CollectionOptimizerReport;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Optimization;
@@ -57,8 +56,7 @@ public record OptimizerStatusJsonWriter(
           return part;
         }
       }
-      throw new RejectedException(
-          new Rejection.BadInput("Unknown field in 'with' parameter: " + word));
+      throw RejectedException.badInput("Unknown field in 'with' parameter: " + word);
     }
   }
 

@@ -32,7 +32,7 @@ final class CatalogDraft {
   }
 
   static RejectedException badRequest(String reason) {
-    return new RejectedException(new Rejection.BadRequest(reason));
+    return RejectedException.badRequest(reason);
   }
 
   /** Rejects the command if a check has found an error. */
@@ -43,7 +43,7 @@ final class CatalogDraft {
   }
 
   static RejectedException gone() {
-    return new RejectedException(new Rejection.NotFound("there is no such collection any more"));
+    return RejectedException.notFound("there is no such collection any more");
   }
 
   /** Returns the catalog before the first event. */

@@ -228,9 +228,8 @@ public record CatalogState(
   /** Returns a shard's collection, or throws a {@link RejectedException} if either is gone. */
   public CollectionEntry require(ReplicaId shard) {
     return collectionWith(shard)
-        .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.NotFound("Shard %s does not exist".formatted(shard.shard()))));
+        .orElseThrow(
+            () -> RejectedException.notFound("Shard %s does not exist".formatted(shard.shard())));
   }
 
   /** Decodes a metadata key. Ignores an invalid value, which earlier releases let clients store. */

@@ -189,8 +189,7 @@ public final class CatalogStateMachine {
     checkNoCollection(state, name);
     var cannot = "Can't create collection with name " + name;
     if (state.aliases().containsKey(name)) {
-      throw new RejectedException(
-          new Rejection.BadInput(cannot + ". Alias with the same name already exists"));
+      throw RejectedException.badInput(cannot + ". Alias with the same name already exists");
     }
     if (state.collections().size() >= maxCollections) {
       throw badRequest(cannot + ". Max collections limit reached: " + maxCollections);
@@ -261,7 +260,7 @@ public final class CatalogStateMachine {
       case AliasAction.Rename(var old, var renamed) -> {
         var target = state.aliases().get(old);
         if (target == null) {
-          throw new RejectedException(new Rejection.NotFound("Alias " + old + " does not exists!"));
+          throw RejectedException.notFound("Alias " + old + " does not exists!");
         }
         draft.add(new AliasRemoved(draft.next(), old));
         draft.add(new AliasSet(draft.next(), renamed, target));

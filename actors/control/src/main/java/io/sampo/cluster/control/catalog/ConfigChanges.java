@@ -1,7 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UnknownVector;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
@@ -207,7 +206,7 @@ final class ConfigChanges {
   }
 
   private static RejectedException badInput(String text) {
-    return new RejectedException(new Rejection.BadInput(text));
+    return RejectedException.badInput(text);
   }
 
   /** Removes a named vector, if it exists. */

@@ -11,7 +11,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.List;
@@ -67,10 +66,9 @@ final class ReplicaCommandRules {
   static void declareDead(CatalogDraft draft, DeclareDead dead) {
     var by = draft.state().stateAt(dead.by(), new ReplicaId(dead.collection(), dead.shard()));
     if (!dead.by().equals(dead.peer()) && by.isPresent() && !by.get().mayLeadWrites()) {
-      throw new RejectedException(
-          new Rejection.Precondition(
-              "the replica of shard %s on peer %s is %s itself"
-                  .formatted(dead.shard(), dead.by(), by.get().label())));
+      throw RejectedException.precondition(
+          "the replica of shard %s on peer %s is %s itself"
+              .formatted(dead.shard(), dead.by(), by.get().label()));
     }
     setStates(
         draft,

@@ -231,8 +231,8 @@ public final class RestoreRules {
   private static void isolate(
       CatalogDraft draft, CollectionEntry entry, ShardId shard, PeerId holder) {
     if (!entry.stateAt(holder, shard).equals(Optional.of(ReplicaState.ACTIVE))) {
-      throw new RejectedException(
-          new Rejection.Precondition("shard %s is not active on peer %s".formatted(shard, holder)));
+      throw RejectedException.precondition(
+          "shard %s is not active on peer %s".formatted(shard, holder));
     }
     ReplicaCommandRules.leaveOnly(draft, entry, shard, holder);
     draft.setReplica(entry, shard, holder, ReplicaState.ACTIVE);

@@ -78,8 +78,8 @@ public final class StandbyRules {
     var following = change.following();
     if (!Objects.equals(change.link(), StandbyKey.LINK.get(state).orElse(null))
         || (following != null && writerTerm(state, following) != change.term())) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable("the state of the standby has just changed; try again"));
+      throw RejectedException.shardUnavailable(
+          "the state of the standby has just changed; try again");
     }
     draft.addAll(
         change.commands(),

@@ -267,8 +267,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   public CatalogCommand.CreateCollection creation(String collection, CollectionConfig config) {
     int wanted = CollectionDefaults.initialShards(config);
     if (wanted > MAX_SHARDS) {
-      throw new RejectedException(
-          new Rejection.BadRequest("A collection cannot have more than " + MAX_SHARDS + " shards"));
+      throw RejectedException.badRequest(
+          "A collection cannot have more than " + MAX_SHARDS + " shards");
     }
     var known = dependencies.peers().staying();
     var uuid = dependencies.ids().get();

@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.collection;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.CollectionParams.FactorSource;
@@ -108,7 +107,7 @@ public record CollectionDefaults(
     try {
       return config.withSettingsFrom(given.metadata());
     } catch (InvalidSettingException e) {
-      throw new RejectedException(new Rejection.BadInput(e.getMessage()));
+      throw RejectedException.badInput(e.getMessage());
     }
   }
 

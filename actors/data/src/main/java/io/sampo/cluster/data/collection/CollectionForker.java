@@ -98,15 +98,13 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
     var metadata =
         new LinkedHashMap<String, @Nullable Object>(Objects.requireNonNull(request.metadata()));
     if (!(metadata.remove(KEY) instanceof String sourceName)) {
-      throw new RejectedException(
-          new Rejection.BadInput("`" + KEY + "` must be the name of a collection"));
+      throw RejectedException.badInput("`" + KEY + "` must be the name of a collection");
     }
     if (!hasOnlyMetadata(request)) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "A fork takes its settings from its source. Send only `metadata` with `"
-                  + KEY
-                  + "`, and update the fork afterwards"));
+      throw RejectedException.badInput(
+          "A fork takes its settings from its source. Send only `metadata` with `"
+              + KEY
+              + "`, and update the fork afterwards");
     }
     var source = dependencies.catalog().state().require(sourceName);
     check(source);
@@ -158,9 +156,8 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
           && alive.stream()
               .flatMap(peer -> source.stateAt(peer, shard).stream())
               .noneMatch(ReplicaState::isActive)) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable(
-                "the active replicas of shard %s of %s are down".formatted(shard, source.name())));
+        throw RejectedException.shardUnavailable(
+            "the active replicas of shard %s of %s are down".formatted(shard, source.name()));
       }
     }
   }

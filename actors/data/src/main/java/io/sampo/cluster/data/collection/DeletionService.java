@@ -11,7 +11,6 @@ import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,10 +142,9 @@ public record DeletionService(
             .filter(peer -> peers.staying().contains(peer) && !peers.allows(PeerUse.WORK, peer))
             .toList();
     if (peers.hasHalves() && !down.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "peers %s are down, and may have writes to %s that no other has. Start them, or remove them if they are gone for good"
-                  .formatted(down, source.name())));
+      throw RejectedException.shardUnavailable(
+          "peers %s are down, and may have writes to %s that no other has. Start them, or remove them if they are gone for good"
+              .formatted(down, source.name()));
     }
   }
 

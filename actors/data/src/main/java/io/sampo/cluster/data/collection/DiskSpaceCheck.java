@@ -9,7 +9,6 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.Collection;
 import java.util.List;
 
@@ -35,9 +34,8 @@ public record DiskSpaceCheck(ClusterMembershipView peers, PeerId self, DiskBudge
     for (var holders : placement) {
       if (!holders.isEmpty()
           && holders.stream().allMatch(peer -> peer.equals(self) ? isSelfFull : isFull(peer))) {
-        throw new RejectedException(
-            new Rejection.InsufficientStorage(
-                "the disk of peer %s is full".formatted(holders.iterator().next())));
+        throw RejectedException.insufficientStorage(
+            "the disk of peer %s is full".formatted(holders.iterator().next()));
       }
     }
   }

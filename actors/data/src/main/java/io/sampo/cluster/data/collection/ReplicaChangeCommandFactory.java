@@ -8,7 +8,6 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.transfer.model.TransferMethod;
@@ -143,9 +142,8 @@ final class ReplicaChangeCommandFactory {
 
   private static void notResharding(@Nullable TransferMethod method) {
     if (method == TransferMethod.RESHARDING_STREAM_RECORDS) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "can't start resharding transfer, because resharding is not in progress"));
+      throw RejectedException.badInput(
+          "can't start resharding transfer, because resharding is not in progress");
     }
   }
 
@@ -160,10 +158,9 @@ final class ReplicaChangeCommandFactory {
                     route.toShard() == null ? null : route.toShard().value(), transfer.toShard()))
         .findFirst()
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.NotFound(
-                    "Shard transfer %s -> %s for collection %s:%s does not exist"
-                        .formatted(route.from(), route.to(), entry.name(), route.shard()))));
+            RejectedException.notFound(
+                "Shard transfer %s -> %s for collection %s:%s does not exist"
+                    .formatted(route.from(), route.to(), entry.name(), route.shard())));
   }
 
   private static CatalogCommand restart(
@@ -192,6 +189,6 @@ final class ReplicaChangeCommandFactory {
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadRequest(reason));
+    return RejectedException.badRequest(reason);
   }
 }

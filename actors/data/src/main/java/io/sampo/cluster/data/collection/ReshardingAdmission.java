@@ -12,7 +12,6 @@ import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -34,8 +33,8 @@ public record ReshardingAdmission(
   /** Returns the command for the coordinator, or throws a {@link RejectedException}. */
   public CatalogCommand command(CollectionEntry entry, ReshardingControlRequest.Start start) {
     if (!isAllowed) {
-      throw new RejectedException(
-          new Rejection.BadRequest("resharding is switched off by cluster.resharding_enabled"));
+      throw RejectedException.badRequest(
+          "resharding is switched off by cluster.resharding_enabled");
     }
     var avoided = new HashSet<>(peers.allowing(PeerUse.CALL));
     peers.placementCandidates().forEach(avoided::remove);

@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -150,6 +149,6 @@ final class ReshardingPlanner {
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadRequest(reason));
+    return RejectedException.badRequest(reason);
   }
 }

@@ -73,10 +73,9 @@ public record ReshardingRequestHandler(
                   .orElseThrow(
                       () -> new RejectedException(Rejection.NotFound.collection(entry.name())));
           if (rollsBack(current)) {
-            throw new RejectedException(
-                new Rejection.ShardUnavailable(
-                    "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
-                        .formatted(entry.name())));
+            throw RejectedException.shardUnavailable(
+                "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
+                    .formatted(entry.name()));
           }
           return commands.execute(admission.command(current, start), half);
         });
@@ -121,10 +120,9 @@ public record ReshardingRequestHandler(
 
   private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {
     if (entry.resharding() == null || rollsBack(entry)) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "can't start resharding transfer, because resharding is not in progress"
-                  + (wasAborted(entry) ? ABORTED : "")));
+      throw RejectedException.badInput(
+          "can't start resharding transfer, because resharding is not in progress"
+              + (wasAborted(entry) ? ABORTED : ""));
     }
     for (var one : new ShardId[] {shard, to}) {
       if (!entry.shards().containsKey(one.value())) {
@@ -232,19 +230,17 @@ public record ReshardingRequestHandler(
   CompletionStage<UpdateResult> clean(
       CollectionEntry entry, ShardId shard, boolean wait, @Nullable Duration timeout) {
     if (entry.stateAt(self, shard).isEmpty()) {
-      throw new RejectedException(
-          new Rejection.NotFound(
-              entry.shards().containsKey(shard.value())
-                  ? "Shard " + shard + " is not a local shard not found"
-                  : "Shard " + shard + " not found not found"));
+      throw RejectedException.notFound(
+          entry.shards().containsKey(shard.value())
+              ? "Shard " + shard + " is not a local shard not found"
+              : "Shard " + shard + " not found not found");
     }
     var running = entry.resharding();
     var local = entry.stateAt(self, shard).orElseThrow();
     if (running == null && !local.isActive()) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "the replica of shard %s on this peer is %s; send the request to a peer whose replica is Active"
-                  .formatted(shard, local.label())));
+      throw RejectedException.shardUnavailable(
+          "the replica of shard %s on this peer is %s; send the request to a peer whose replica is Active"
+              .formatted(shard, local.label()));
     }
     var limit = Objects.requireNonNullElse(timeout, CLEANUP_TIMEOUT);
     var cleaned =
@@ -274,7 +270,7 @@ public record ReshardingRequestHandler(
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadRequest(reason));
+    return RejectedException.badRequest(reason);
   }
 
   private static <T> CompletionStage<T> reject(String reason) {

@@ -19,7 +19,6 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +215,7 @@ final class CopyProbe {
     var catalog = inSync.catalog().get();
     var entry = catalog.collection(id.collection()).orElse(null);
     if (entry == null || catalog.index() < question.index()) {
-      throw new RejectedException(new Rejection.ShardUnavailable("this peer has other metadata"));
+      throw RejectedException.shardUnavailable("this peer has other metadata");
     }
     var live = records.read(dependencies.folders().of(entry, id.shard()), Place.COLLECTIONS);
     long earliest = entry.epochsOf(id.shard()).minIncarnation(inSync.self());
@@ -236,7 +235,7 @@ final class CopyProbe {
   private VersionVector operationsOf(Copy copy, ReplicaId id) {
     var contents = dependencies.contents();
     if (copy.record() == null || contents.lacksManifest(copy.folder())) {
-      throw new RejectedException(new Rejection.ShardUnavailable("this peer's copy is damaged"));
+      throw RejectedException.shardUnavailable("this peer's copy is damaged");
     }
     if (copy.place() != Place.COLLECTIONS) {
       return contents.operationsIn(copy.folder());

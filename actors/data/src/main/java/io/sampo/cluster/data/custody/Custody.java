@@ -27,7 +27,6 @@ import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.file.Path;
@@ -272,10 +271,8 @@ public final class Custody {
         .map(Copy::record)
         .filter(record -> record.isCurrentIn(entry, self) && records.hasShard(folder))
         .isEmpty()) {
-      throw new RejectedException(
-          new Rejection.NotFound(
-              "Peer %s no longer has the files of shard %s of %s"
-                  .formatted(self, shard, entry.name())));
+      throw RejectedException.notFound(
+          "Peer %s no longer has the files of shard %s of %s".formatted(self, shard, entry.name()));
     }
     return Optional.of(folder);
   }

@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.read.RequestVectorValidator;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -76,8 +75,7 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
     }
     for (var key : keys) {
       if (!entry.isKeyed() || (areNamed && entry.key(key).isEmpty())) {
-        throw new RejectedException(
-            new Rejection.NotFound("Shard key %s not found".formatted(key.shown())));
+        throw RejectedException.notFound("Shard key %s not found".formatted(key.shown()));
       }
     }
   }
@@ -104,9 +102,8 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
                       .findFirst()
                       .orElseThrow()
                       .shown();
-      throw new RejectedException(
-          new Rejection.Forbidden(
-              "Access to %s of collection %s is required".formatted(lacking, collection)));
+      throw RejectedException.forbidden(
+          "Access to %s of collection %s is required".formatted(lacking, collection));
     }
   }
 
@@ -132,6 +129,6 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
   }
 
   private static RejectedException badRequest(String what) {
-    return new RejectedException(new Rejection.BadRequest(what));
+    return RejectedException.badRequest(what);
   }
 }

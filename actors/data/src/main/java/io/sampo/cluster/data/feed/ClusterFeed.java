@@ -8,7 +8,6 @@ import io.sampo.cluster.data.routing.CatalogGate;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.shard.Deadline;
@@ -378,7 +377,6 @@ public final class ClusterFeed implements OperationFeed {
   private static CollectionEntry entry(CatalogState state, UUID collection) {
     return state
         .collection(collection)
-        .orElseThrow(
-            () -> new RejectedException(new Rejection.NotFound("The collection was deleted")));
+        .orElseThrow(() -> RejectedException.notFound("The collection was deleted"));
   }
 }

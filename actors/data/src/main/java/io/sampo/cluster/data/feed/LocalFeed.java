@@ -15,7 +15,6 @@ import io.sampo.shard.wal.HistorySearch;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
@@ -237,6 +236,6 @@ public final class LocalFeed implements FeedPeer {
   }
 
   static RejectedException unavailable(String cause) {
-    return new RejectedException(new Rejection.ShardUnavailable(cause));
+    return RejectedException.shardUnavailable(cause);
   }
 }

@@ -74,10 +74,9 @@ public record ShardIncarnations(
         .filter(replica -> carriedOver.contains(replica.peer()))
         .filter(replica -> !replica.state().equals(ReplicaState.LISTENER.label()))
         .allMatch(Replica::isLost)) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "shard %s is not restored: its in-sync replicas are down or set aside%s"
-                  .formatted(shard, IncarnationRules.listenerAdvice(entry, shard))));
+      throw RejectedException.shardUnavailable(
+          "shard %s is not restored: its in-sync replicas are down or set aside%s"
+              .formatted(shard, IncarnationRules.listenerAdvice(entry, shard)));
     }
   }
 
@@ -223,8 +222,7 @@ public record ShardIncarnations(
     }
     if (!peers.isUpToDate()) {
       // A peer that has just started, or is cut off, takes healthy peers for lost.
-      throw new RejectedException(
-          new Rejection.ShardUnavailable("this peer lacks current metadata; try again"));
+      throw RejectedException.shardUnavailable("this peer lacks current metadata; try again");
     }
     return new Renewal.Promote(inSync.stream().map(Replica::peer).toList(), arrival);
   }
@@ -256,12 +254,11 @@ public record ShardIncarnations(
     return catalog
         .state()
         .collection(id.collection())
-        .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.NotFound("A collection was deleted during its restore")));
+        .orElseThrow(
+            () -> RejectedException.notFound("A collection was deleted during its restore"));
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadRequest(reason));
+    return RejectedException.badRequest(reason);
   }
 }

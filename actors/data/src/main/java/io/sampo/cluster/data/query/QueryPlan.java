@@ -9,7 +9,6 @@ import io.sampo.storage.formula.Formula;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
@@ -286,9 +285,8 @@ public final class QueryPlan {
     return switch (query.strategy()) {
       case AVERAGE_VECTOR -> {
         if (positive.isEmpty()) {
-          throw new RejectedException(
-              new Rejection.BadInput(
-                  "Positive vectors should not be empty with `average` strategy"));
+          throw RejectedException.badInput(
+              "Positive vectors should not be empty with `average` strategy");
         }
         var average = AverageVector.of(positive, negative);
         vectors.check(

@@ -5,7 +5,6 @@ import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
@@ -129,10 +128,9 @@ public sealed interface QueryStage {
     public Rerank {
       long candidates = inner.stream().mapToLong(QueryStage::limit).sum();
       if (candidates > MAX_CANDIDATES) {
-        throw new RejectedException(
-            new Rejection.BadInput(
-                "Reranking takes at most %d candidates, but its prefetches return up to %d"
-                    .formatted(MAX_CANDIDATES, candidates)));
+        throw RejectedException.badInput(
+            "Reranking takes at most %d candidates, but its prefetches return up to %d"
+                .formatted(MAX_CANDIDATES, candidates));
       }
     }
   }

@@ -5,7 +5,6 @@ import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -124,10 +123,10 @@ public final class QueryValidator {
   }
 
   private static RejectedException badRequest(String what) {
-    return new RejectedException(new Rejection.BadRequest(what));
+    return RejectedException.badRequest(what);
   }
 
   private static RejectedException badInput(String what) {
-    return new RejectedException(new Rejection.BadInput(what));
+    return RejectedException.badInput(what);
   }
 }

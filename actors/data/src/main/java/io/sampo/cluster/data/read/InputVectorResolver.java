@@ -120,8 +120,8 @@ record InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadl
   }
 
   private static RejectedException missingVector(LookupTarget place) {
-    return new RejectedException(
-        new Rejection.NotFound("Vector with name \"" + place.vector() + "\" for point not found"));
+    return RejectedException.notFound(
+        "Vector with name \"" + place.vector() + "\" for point not found");
   }
 
   private CollectionRouting holder(LookupTarget place) {
@@ -135,7 +135,7 @@ record InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadl
       return routes.of(collection);
     } catch (RejectedException e) {
       throw e.rejection() instanceof Rejection.NotFound
-          ? new RejectedException(new Rejection.NotFound("Collection " + collection + " not found"))
+          ? RejectedException.notFound("Collection " + collection + " not found")
           : e;
     }
   }

@@ -10,7 +10,6 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ViewLostException;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +77,8 @@ public record ReadRetrier(RoutingTable routes, ClusterMembershipView peers, Sche
   }
 
   private static RejectedException resharded(String collection) {
-    return new RejectedException(
-        new Rejection.ShardUnavailable(
-            "the number of shards of " + collection + " has changed during the read"));
+    return RejectedException.shardUnavailable(
+        "the number of shards of " + collection + " has changed during the read");
   }
 
   private <T> CompletionStage<T> read(

@@ -188,11 +188,10 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
     int limit = Math.min(request.limit(), Integer.MAX_VALUE - 1);
     var order = request.orderBy();
     if (order != null && request.offset() != null) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Cannot use an `offset` when using `order_by`. The alternative for paging is to"
-                  + " use `order_by.start_from` and a filter to exclude the IDs that you've"
-                  + " already seen for the `order_by.start_from` value"));
+      throw RejectedException.badInput(
+          "Cannot use an `offset` when using `order_by`. The alternative for paging is to"
+              + " use `order_by.start_from` and a filter to exclude the IDs that you've"
+              + " already seen for the `order_by.start_from` value");
     }
     var filter = Objects.requireNonNullElse(request.filter(), Filter.ALL);
     var read =

@@ -156,12 +156,11 @@ public final class CollectionRouting {
       @Nullable ShardKeySelector selector, ReadOptions.LocalShard local) {
     var shard = local.shard();
     if (!entry.hasShard(shard)) {
-      throw new RejectedException(new Rejection.NotFound(noShard(shard)));
+      throw RejectedException.notFound(noShard(shard));
     }
     if (selector != null
         && selected(selector).stream().noneMatch(ring -> ring.shards().contains(shard))) {
-      throw new RejectedException(
-          new Rejection.BadRequest("shard " + shard + " has none of the selected shard keys"));
+      throw RejectedException.badRequest("shard " + shard + " has none of the selected shard keys");
     }
     var owner = local.owner();
     return new ShardReadTarget(
@@ -177,7 +176,7 @@ public final class CollectionRouting {
    */
   private Filter ownedBy(ShardId shard) {
     if (!entry.hasShard(shard)) {
-      throw new RejectedException(new Rejection.BadRequest(noShard(shard)));
+      throw RejectedException.badRequest(noShard(shard));
     }
     var ring = new HashRing(ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)));
     return Filter.must(ring.owns(shard));
@@ -241,7 +240,7 @@ public final class CollectionRouting {
       return filled(ShardKeyResolver.writers(selector, this::replicas)).map(this::writer).toList();
     }
     if (entry.isKeyed()) {
-      throw new RejectedException(new Rejection.BadInput("Shard key not specified"));
+      throw RejectedException.badInput("Shard key not specified");
     }
     return List.of(writer(null));
   }
@@ -254,9 +253,8 @@ public final class CollectionRouting {
     return position(entry, key)
         .map(writing::get)
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.BadInput(
-                    "Shard key %s not found".formatted(key == null ? "" : key.shown()))));
+            RejectedException.badInput(
+                "Shard key %s not found".formatted(key == null ? "" : key.shown())));
   }
 
   private Optional<List<ReplicaSet>> replicas(ShardKey key) {

@@ -146,9 +146,8 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
   }
 
   private RejectedException unavailable(String cause) {
-    return new RejectedException(
-        new Rejection.ShardUnavailable(
-            "shard %s cannot serve a linearizable read: %s".formatted(id.shard(), cause)));
+    return RejectedException.shardUnavailable(
+        "shard %s cannot serve a linearizable read: %s".formatted(id.shard(), cause));
   }
 
   @Override

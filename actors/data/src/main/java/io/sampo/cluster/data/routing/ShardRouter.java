@@ -190,16 +190,14 @@ public final class ShardRouter {
     }
     long coming = set.states().values().stream().filter(ReplicaState.INITIALIZING::equals).count();
     if (views.isEmpty() && servesOrIsNew(set) && need.responses() <= Math.max(1, coming)) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "shard " + id.shard() + " cannot answer: no peer that holds it can be asked"));
+      throw RejectedException.shardUnavailable(
+          "shard " + id.shard() + " cannot answer: no peer that holds it can be asked");
     }
     if (views.size() + coming < need.responses()) {
       dependencies.lacksReplicas().accept(id);
-      throw new RejectedException(
-          new Rejection.Unavailable(
-              "The replica set for shard %s on peer %s does not have enough active replicas"
-                  .formatted(id.shard(), set.self())));
+      throw RejectedException.unavailable(
+          "The replica set for shard %s on peer %s does not have enough active replicas"
+              .formatted(id.shard(), set.self()));
     }
     return new QuorumShardReader(
         views,
@@ -314,9 +312,8 @@ public final class ShardRouter {
   private ShardReader localView() {
     var set = dependencies.sets().of(id);
     if (!set.states().containsKey(set.self())) {
-      throw new RejectedException(
-          new Rejection.Internal(
-              "peer %s has no replica of shard %s".formatted(set.self(), id.shard())));
+      throw RejectedException.internal(
+          "peer %s has no replica of shard %s".formatted(set.self(), id.shard()));
     }
     return dependencies
         .here()
@@ -324,9 +321,8 @@ public final class ShardRouter {
         .filter(replica -> replica.isOpen() || replica.damage().isPresent())
         .map(replica -> replica.reads().hideExpired(replica.reads().data()))
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.ShardUnavailable(
-                    "the local replica of shard " + id.shard() + " is not open yet")));
+            RejectedException.shardUnavailable(
+                "the local replica of shard " + id.shard() + " is not open yet"));
   }
 
   private ShardReader retrying(
@@ -393,9 +389,8 @@ public final class ShardRouter {
         .flatMap(
             found -> found.reads().view().or(() -> found.damage().map(_ -> found.reads().data())))
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.ShardUnavailable(
-                    "the local replica of shard " + id.shard() + " does not serve")));
+            RejectedException.shardUnavailable(
+                "the local replica of shard " + id.shard() + " does not serve"));
   }
 
   List<PeerReadLatencyReport> latencies() {

@@ -5,7 +5,6 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.salvage.Remains;
 import io.sampo.storage.salvage.Remnant;
@@ -145,7 +144,7 @@ final class DonorServer {
   }
 
   private static RejectedException unavailable(String reason) {
-    return new RejectedException(new Rejection.ShardUnavailable(reason));
+    return RejectedException.shardUnavailable(reason);
   }
 
   /** Remains that a keeper is reading. */

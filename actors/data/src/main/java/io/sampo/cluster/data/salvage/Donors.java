@@ -5,7 +5,6 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -63,10 +62,9 @@ final class Donors implements AutoCloseable {
   /** Fails unless every peer with a replica of the shard has responded. */
   void requireAll() {
     if (!silent.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.ShardUnavailable(
-              "peer %s may have the missing points of shard %s, but does not respond. Start or upgrade it, or drop its replica"
-                  .formatted(silent.getFirst(), id.shard())));
+      throw RejectedException.shardUnavailable(
+          "peer %s may have the missing points of shard %s, but does not respond. Start or upgrade it, or drop its replica"
+              .formatted(silent.getFirst(), id.shard()));
     }
   }
 

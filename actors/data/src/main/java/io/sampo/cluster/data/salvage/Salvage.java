@@ -12,7 +12,6 @@ import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.salvage.Holes;
 import io.sampo.storage.salvage.Losses;
 import io.sampo.storage.salvage.Remains;
@@ -166,10 +165,9 @@ final class Salvage {
   private void requireSpace(long bytes) {
     long freeBytes = Math.max(0, context.freeBytes());
     if (bytes >= freeBytes) {
-      throw new RejectedException(
-          new Rejection.InsufficientStorage(
-              "the salvage of shard %s takes %d bytes, and %d are free"
-                  .formatted(id.shard(), bytes, freeBytes)));
+      throw RejectedException.insufficientStorage(
+          "the salvage of shard %s takes %d bytes, and %d are free"
+              .formatted(id.shard(), bytes, freeBytes));
     }
   }
 
@@ -242,9 +240,8 @@ final class Salvage {
   }
 
   private RejectedException changed() {
-    return new RejectedException(
-        new Rejection.ShardUnavailable(
-            "shard %s has changed during its salvage; try again".formatted(id.shard())));
+    return RejectedException.shardUnavailable(
+        "shard %s has changed during its salvage; try again".formatted(id.shard()));
   }
 
   private SalvageCalls.Outcome outcome(Losses losses, long points, @Nullable Path keptIn) {

@@ -15,7 +15,6 @@ import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -86,9 +85,8 @@ public record SalvageContext(
       var cause = Futures.cause(e);
       throw cause instanceof RejectedException rejected
           ? rejected
-          : new RejectedException(
-              new Rejection.ShardUnavailable(
-                  "peer %s has failed: %s".formatted(peer, cause.getMessage())));
+          : RejectedException.shardUnavailable(
+              "peer %s has failed: %s".formatted(peer, cause.getMessage()));
     }
   }
 

@@ -9,7 +9,6 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.salvage.Remains;
 import java.math.BigInteger;
@@ -179,7 +178,7 @@ public final class SalvageService implements SalvageApi {
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadRequest(reason));
+    return RejectedException.badRequest(reason);
   }
 
   /** Tries to repair a replica for as long as it is set aside. */

@@ -69,7 +69,7 @@ public final class StrictMode {
   }
 
   static RejectedException rejected(String what, String help) {
-    return new RejectedException(new Rejection.BadRequest(what + ". Help: " + help));
+    return RejectedException.badRequest(what + ". Help: " + help);
   }
 
   private static void atMost(@Nullable Long limit, long value, String name) {
@@ -325,10 +325,9 @@ public final class StrictMode {
 
   private static RejectedException tooLong(
       String kind, String name, long most, String parts, int given) {
-    return new RejectedException(
-        new Rejection.BadRequest(
-            "%s '%s' has a limit of %d %s, but %d were provided!"
-                .formatted(kind, name, most, parts, given)));
+    return RejectedException.badRequest(
+        "%s '%s' has a limit of %d %s, but %d were provided!"
+            .formatted(kind, name, most, parts, given));
   }
 
   /** Checks the payload index limit before an index is created or replaced. */

@@ -12,7 +12,6 @@ import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,9 +99,8 @@ public final class ReplicaFileSnapshotStore {
                 : isCurrentOrDamaged(replica))
         .map(replica -> FrozenReplica.freeze(id, replica, place(transfer)))
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.ShardUnavailable(
-                    "no complete replica of shard " + id.shard() + " is here")));
+            RejectedException.shardUnavailable(
+                "no complete replica of shard " + id.shard() + " is here"));
   }
 
   /**
@@ -124,7 +122,7 @@ public final class ReplicaFileSnapshotStore {
     frozen.put(transfer, new Frozen(new ChunkReader(files), nanoTime.getAsLong()));
     if (over(catalog.state()).contains(transfer)) {
       remove(transfer);
-      throw new RejectedException(new Rejection.Precondition("transfer " + transfer + " is over"));
+      throw RejectedException.precondition("transfer " + transfer + " is over");
     }
     return files.manifest();
   }

@@ -13,7 +13,6 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -86,8 +85,7 @@ public final class ReshardingPointMigrator {
     var division =
         rings(entry(source))
             .filter(found -> found.change().number() == resharding)
-            .orElseThrow(() ->
-                new RejectedException(new Rejection.Precondition("the resharding is not running")));
+            .orElseThrow(() -> RejectedException.precondition("the resharding is not running"));
     boolean handsOver = division.change().stage() == ReshardingStage.HANDING_OVER;
     CompletionStage<?> fenced =
         handsOver && entry(source).config().settings().isLinearizable()
@@ -174,8 +172,7 @@ public final class ReshardingPointMigrator {
   /** Returns true if the resharding's migration is over; throws if points are still migrating. */
   private static boolean isHandedOver(ReshardingHashRings division) {
     if (!division.change().stage().mayEnd()) {
-      throw new RejectedException(
-          new Rejection.Precondition("the shard's points are still migrating"));
+      throw RejectedException.precondition("the shard's points are still migrating");
     }
     return true;
   }
@@ -245,7 +242,6 @@ public final class ReshardingPointMigrator {
     return catalog
         .state()
         .collection(shard.collection())
-        .orElseThrow(() ->
-            new RejectedException(new Rejection.Precondition("the collection does not exist")));
+        .orElseThrow(() -> RejectedException.precondition("the collection does not exist"));
   }
 }

@@ -5,7 +5,6 @@ import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,8 +63,7 @@ public final class PeerQuotaChecker {
         .thenAccept(all ->
             all.forEach((peer, standing) -> {
               if (standing.refusal() != null && collection.isOn(peer.value())) {
-                throw new RejectedException(
-                    new Rejection.InsufficientStorage(standing.refusal() + " Peer: " + peer));
+                throw RejectedException.insufficientStorage(standing.refusal() + " Peer: " + peer);
               }
             }));
   }

@@ -23,10 +23,8 @@ final class ChangeRequirement {
     }
     var changed = result.changed();
     if (changed == null) {
-      throw new RejectedException(
-          new Rejection.Unavailable(
-              describe(
-                  updates, index, "was accepted, but it is unknown whether it changed a point")));
+      throw RejectedException.unavailable(
+          describe(updates, index, "was accepted, but it is unknown whether it changed a point"));
     }
     if (changed == 0) {
       throw new RejectedException(

@@ -8,7 +8,6 @@ import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -74,8 +73,7 @@ public final class StampedWriter {
             .collection(collection)
             .map(entry -> routes.of(entry.name()))
             .filter(found -> found.entry().uuid().equals(collection))
-            .orElseThrow(
-                () -> new RejectedException(new Rejection.NotFound("The collection was deleted"))));
+            .orElseThrow(() -> RejectedException.notFound("The collection was deleted")));
   }
 
   private static final class Chunk {
@@ -139,12 +137,11 @@ public final class StampedWriter {
         var cause = Futures.cause(e);
         throw cause instanceof RejectedException rejected
             ? rejected
-            : new RejectedException(
-                new Rejection.ShardUnavailable(
-                    cause instanceof PointsMovedException
-                        ? "collection %s is being resharded, or its role has changed"
-                            .formatted(target.entry().name())
-                        : String.valueOf(cause.getMessage())));
+            : RejectedException.shardUnavailable(
+                cause instanceof PointsMovedException
+                    ? "collection %s is being resharded, or its role has changed"
+                        .formatted(target.entry().name())
+                    : String.valueOf(cause.getMessage()));
       }
     }
   }

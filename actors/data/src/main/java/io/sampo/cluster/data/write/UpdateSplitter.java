@@ -5,7 +5,6 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.ArrayList;
@@ -62,9 +61,8 @@ final class UpdateSplitter {
     var filter = delete.filter();
     if (ids == null || ids.isEmpty()) {
       if (filter == null) {
-        throw new RejectedException(
-            new Rejection.BadRequest(
-                ids == null ? "No filter or points provided" : "Empty update request"));
+        throw RejectedException.badRequest(
+            ids == null ? "No filter or points provided" : "Empty update request");
       }
       return everywhere(
           ring,
@@ -95,7 +93,7 @@ final class UpdateSplitter {
       Function<T, PointId> id,
       Function<List<T>, UpdateRequest> part) {
     if (items.isEmpty()) {
-      throw new RejectedException(new Rejection.BadRequest("Empty update request"));
+      throw RejectedException.badRequest("Empty update request");
     }
     var result = new LinkedHashMap<ShardId, UpdateRequest>();
     var shards = ring.shards();

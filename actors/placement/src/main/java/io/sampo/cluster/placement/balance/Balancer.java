@@ -620,7 +620,7 @@ public final class Balancer {
             + peer
             + " is already leaving. Once it has left, start it with --bootstrap to have it rejoin";
     return dependencies.metadata().state().peers().isLeaving(peer)
-        ? CompletableFuture.failedStage(new RejectedException(new Rejection.BadRequest(reason)))
+        ? CompletableFuture.failedStage(RejectedException.badRequest(reason))
         : CompletableFuture.completedStage(true);
   }
 

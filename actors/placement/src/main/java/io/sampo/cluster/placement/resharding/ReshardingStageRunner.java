@@ -10,7 +10,6 @@ import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.actor.ReshardingStreamRecordsActor;
 import io.sampo.transfer.actor.TransferActor;
@@ -453,7 +452,7 @@ final class ReshardingStageRunner {
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.ShardUnavailable(reason));
+    return RejectedException.shardUnavailable(reason);
   }
 
   private static CompletionStage<Void> reject(String reason) {

@@ -6,7 +6,6 @@ import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -53,9 +52,8 @@ interface ShardTransport {
     return ask(peer, replica, new ReplicationRequest.Pull(from.value()), operation, timeout)
         .thenAccept(response -> {
           if (response == StepResult.WAL_TRUNCATED) {
-            throw new RejectedException(
-                new Rejection.ShardUnavailable(
-                    "the WAL of peer " + from + " does not reach back far enough"));
+            throw RejectedException.shardUnavailable(
+                "the WAL of peer " + from + " does not reach back far enough");
           }
         });
   }

@@ -55,8 +55,7 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
     return opened(id)
         .thenRun(() -> {
           if (!get(id).isOpen()) {
-            throw new RejectedException(
-                new Rejection.ShardUnavailable("shard " + id.shard() + " has not opened"));
+            throw RejectedException.shardUnavailable("shard " + id.shard() + " has not opened");
           }
         });
   }

@@ -235,7 +235,7 @@ public final class ShardServer {
               .formatted(
                   request.getClass().getSimpleName(), envelope.shard(), envelope.collection());
       LOG.warn("Another peer's {}", message);
-      throw new RejectedException(new Rejection.Unavailable(message));
+      throw RejectedException.unavailable(message);
     });
   }
 

@@ -47,7 +47,7 @@ public final class ShardKeyResolver {
     var fallback = fallback(selector);
     if (fallback.isEmpty()) {
       if (selector.keys().isEmpty()) {
-        throw new RejectedException(new Rejection.BadInput("Empty shard keys selection"));
+        throw RejectedException.badInput("Empty shard keys selection");
       }
       return named(selector, keys, Rejection.BadInput::new);
     }
@@ -76,8 +76,7 @@ public final class ShardKeyResolver {
   private static Optional<ShardKey> fallback(ShardKeySelector selector) {
     var fallback = Optional.ofNullable(selector.fallback());
     if (fallback.isPresent() && selector.keys().size() != 1) {
-      throw new RejectedException(
-          new Rejection.BadInput("A fallback shard key needs exactly one target shard key"));
+      throw RejectedException.badInput("A fallback shard key needs exactly one target shard key");
     }
     return fallback;
   }

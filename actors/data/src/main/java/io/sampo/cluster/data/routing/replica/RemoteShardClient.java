@@ -7,7 +7,6 @@ import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
@@ -105,9 +104,8 @@ public interface RemoteShardClient {
       }
 
       private static RejectedException elsewhere(PeerId peer, ReplicaId replica) {
-        return new RejectedException(
-            new Rejection.ShardUnavailable(
-                "shard " + replica.shard() + " is on peer " + peer + ", which is not here"));
+        return RejectedException.shardUnavailable(
+            "shard " + replica.shard() + " is on peer " + peer + ", which is not here");
       }
     };
   }
