@@ -215,17 +215,9 @@ class AccessTableTest {
 
   /** Returns the protocol and address of each socket. Only the server runs on its host. */
   private static Set<String> listeningSockets() {
+    var command = "ss --no-header --listening --numeric --tcp --udp --raw --unix";
     return host(Client.L)
-        .run(
-            List.of(
-                "ss",
-                "--no-header",
-                "--listening",
-                "--numeric",
-                "--tcp",
-                "--udp",
-                "--raw",
-                "--unix"))
+        .run(List.of(command.split(" ")))
         .lines()
         .map(line -> line.split(" +"))
         .map(fields -> fields[0] + " " + fields[4])

@@ -1,10 +1,9 @@
 package io.sampo.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Program;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,13 +52,7 @@ final class Host implements AutoCloseable {
 
   /** Runs a command, and returns its output and its errors. */
   String run(List<String> command) {
-    try {
-      var process = new ProcessBuilder(enter(command)).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      return new String(process.getInputStream().readAllBytes(), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Program.of(enter(command)).run().output();
   }
 
   /** Sends a request, and returns the response with its head, or the error. */

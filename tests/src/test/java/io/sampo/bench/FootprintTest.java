@@ -3,11 +3,11 @@ package io.sampo.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,11 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the commands behind the published figures. Needs Python with qdrant-client. */
 @Tag("long")
 class FootprintTest {
-  private static final int LIMIT_MINUTES = 10;
 
   @TempDir private Path folder;
-
-  private record Result(int status, String output) {}
 
   @Test
   void savesEveryKindOfRequestAlthoughARivalFails() throws Exception {
@@ -37,7 +34,7 @@ class FootprintTest {
             "--json=" + file);
     var report = bench("report", file).output();
 
-    assertThat(run.status()).as(run.output()).isOne();
+    assertThat(run.code()).as(run.output()).isOne();
     assertThat(report)
         .as(run.output())
         .contains("- broken failed: ")
@@ -83,7 +80,7 @@ class FootprintTest {
   void smallTrialReportsFigures(String scenario) throws Exception {
     var run = trial(scenario, "--points=1000", "--tenants=10");
 
-    assertThat(run.status()).as(run.output()).isZero();
+    assertThat(run.code()).as(run.output()).isZero();
     assertThat(run.output()).contains("| Figure | this build |");
   }
 
@@ -94,7 +91,7 @@ class FootprintTest {
     var first = trial("filters", "scarce", "--limit-by=none", "--keep=" + loads);
     var later = trial("curve", "--storage=" + loads.resolve("this-build-1274x384"));
 
-    assertThat(first.status()).as(first.output()).isZero();
+    assertThat(first.code()).as(first.output()).isZero();
     assertThat(first.output())
         .containsOnlyOnce("| load and index: CPU s |")
         .contains("| on disk, no filter: KB read, most |");
@@ -102,7 +99,7 @@ class FootprintTest {
     assertThat(first.output().lines())
         .filteredOn(row -> row.matches("\\| (shared|new|far|defaults).*: recall \\| 1\\.00 \\|"))
         .hasSize(30);
-    assertThat(later.status()).as(later.output()).isZero();
+    assertThat(later.code()).as(later.output()).isZero();
     assertThat(later.output())
         .contains("| top 100, recall 0.99: CPU ms |")
         .doesNotContain("load and index");
@@ -115,7 +112,7 @@ class FootprintTest {
     var run =
         run(List.of(python, "-B", "-m", "unittest", "footprint.test_units", "footprint.test_page"));
 
-    assertThat(run.status()).as(run.output()).isZero();
+    assertThat(run.code()).as(run.output()).isZero();
   }
 
   @Test
@@ -137,33 +134,21 @@ class FootprintTest {
         .contains("| rival | 0.500 | 1 of 2 | 2.00 (facet) | 3.00 (delete 1) |");
   }
 
-  private Result trial(String... arguments) throws Exception {
+  private Program.Result trial(String... arguments) throws Exception {
     var all = new ArrayList<>(List.of("footprint"));
     all.addAll(List.of(arguments));
     all.addAll(List.of("--data=tests/src/test/resources/wordnet", "--time-scale=0.005"));
     return bench(all.toArray(String[]::new));
   }
 
-  private Result bench(String... arguments) throws Exception {
-    var dev = SampoProcess.launcher().orElseThrow().resolveSibling("../dev").normalize();
-    var command = new ArrayList<>(List.of(dev.toString(), "bench"));
-    command.addAll(List.of(arguments));
-    return run(command);
+  private static Program.Result bench(String... arguments) {
+    return run(List.of(SampoProcess.inTree("dev").toString(), "bench"), arguments);
   }
 
-  private Result run(List<String> command) throws Exception {
-    var output = folder.resolve("output");
-    var builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder.environment().put("SAMPO_BUILD", "never");
-    builder.environment().put("QDRANT__STORAGE__WARM_UP", "false");
-    var process = builder.start();
-    try {
-      assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).isTrue();
-      return new Result(process.exitValue(), Files.readString(output));
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+  private static Program.Result run(List<String> command, String... more) {
+    return Program.of(command, List.of(more))
+        .with("SAMPO_BUILD", "never")
+        .with("QDRANT__STORAGE__WARM_UP", false)
+        .run();
   }
 }

@@ -1,21 +1,20 @@
 package io.sampo.contract;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Json;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.apache.commons.io.function.Uncheck;
 
 /** Mutates valid request bodies into malformed ones, deterministically for a seed. */
 final class BrokenBodies {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int DEEP = 20_000;
   private static final int LONG = 100_000;
 
@@ -54,17 +53,13 @@ final class BrokenBodies {
 
   /** Returns valid JSON with one value replaced. Some endpoints may accept it. */
   byte[] strange(String object) {
-    try {
-      var tree = JSON.readTree(object);
-      var places = new ArrayList<Runnable>();
-      collect(tree, places);
-      if (!places.isEmpty()) {
-        places.get(random.nextInt(places.size())).run();
-      }
-      return JSON.writeValueAsBytes(tree);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(object, e);
+    var tree = Json.parse(object);
+    var places = new ArrayList<Runnable>();
+    collect(tree, places);
+    if (!places.isEmpty()) {
+      places.get(random.nextInt(places.size())).run();
     }
+    return Uncheck.get(() -> Json.MAPPER.writeValueAsBytes(tree));
   }
 
   private void collect(JsonNode node, List<Runnable> places) {

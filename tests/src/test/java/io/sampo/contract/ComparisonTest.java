@@ -2,17 +2,13 @@ package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   @Test
   void exactFindsValuesThatDifferAndMembersThatAreTooManyOrTooFew() {
@@ -113,9 +109,7 @@ class ComparisonTest {
   void statusMustAlwaysBeEqual() {
     var step = step("'compare':'status','response':''");
     assertThat(Comparison.difference(step, respond("{}"))).isEmpty();
-    assertThat(
-            Comparison.difference(
-                step, new OracleResponse("404", JSON.createObjectNode(), Map.of())))
+    assertThat(Comparison.difference(step, new OracleResponse("404", Json.object(), Map.of())))
         .isPresent();
   }
 
@@ -123,7 +117,7 @@ class ComparisonTest {
   void headersThatAreAskedForMustBeThere() {
     var step =
         step("'compare':'exact','response':'x','response_headers':{'retry-after':null,'a':'B'}");
-    var body = read("'x'");
+    var body = Json.quoted("'x'");
     assertThat(Comparison.difference(step, new OracleResponse("200", body, Map.of("a", "b"))))
         .isPresent();
     assertThat(
@@ -151,7 +145,7 @@ class ComparisonTest {
   @Test
   void anyRejectionWillDoWhereOnlyThatIsKnown() {
     var step = step("'compare':'exact','status':'4xx','response':{'result':null}");
-    var body = JSON.createObjectNode();
+    var body = Json.object();
     assertThat(Comparison.difference(step, new OracleResponse("422", body, Map.of()))).isEmpty();
     assertThat(Comparison.difference(step, new OracleResponse("200", body, Map.of()))).isPresent();
     assertThat(Comparison.difference(step, new OracleResponse("500", body, Map.of()))).isPresent();
@@ -189,7 +183,7 @@ class ComparisonTest {
 
   private static Optional<String> with(
       OracleStep.Mode mode, List<String> ignored, String expected, String actual) {
-    return Comparison.difference(mode, ignored, read(expected), read(actual));
+    return Comparison.difference(mode, ignored, Json.quoted(expected), Json.quoted(actual));
   }
 
   private static OracleStep step(String members) {
@@ -198,14 +192,6 @@ class ComparisonTest {
   }
 
   private static OracleResponse respond(String body) {
-    return new OracleResponse("200", read(body), Map.of());
-  }
-
-  private static JsonNode read(String json) {
-    try {
-      return JSON.readTree(json.replace('\'', '"'));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new OracleResponse("200", Json.quoted(body), Map.of());
   }
 }

@@ -12,14 +12,12 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.qdrant.client.QdrantClient;
-import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Collections.VectorParams;
 import io.qdrant.client.grpc.Points.PointStruct;
+import io.sampo.harness.GrpcClients;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -33,7 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,27 +40,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that clients move to new connections without an error. */
 @Timeout(120)
 class ConnectionAgeContractTest {
-  private static SampoProcess server;
+  @AutoClose private static SampoProcess server;
 
   @BeforeAll
   static void start(@TempDir Path folder) {
     server = SampoProcess.start(folder, Map.of("QDRANT__SERVICE__MAX_CONNECTION_AGE_SEC", "1"));
   }
 
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
-
   @Test
   void theOfficialClientReconnectsWithCallsInFlight() throws Exception {
     Set<SocketAddress> connections = ConcurrentHashMap.newKeySet();
-    var channel =
-        ManagedChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
-            .usePlaintext()
-            .intercept(recording(connections))
-            .build();
-    try (var client = new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
+    try (var client = GrpcClients.official(server.grpcPort(), recording(connections))) {
       var params = VectorParams.newBuilder().setSize(1).setDistance(Distance.Dot).build();
       client.createCollectionAsync("c", params).get();
       long points = 0;

@@ -2,27 +2,20 @@ package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Json;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With {@code prevent_unoptimized}, {@code wait=true} means readable on every replica. */
 @Timeout(180)
 @Tag("extended")
-class DeferredPointsClusterTest {
-  @RegisterExtension final Clusters clusters = new Clusters();
+class DeferredPointsClusterTest extends ClusterTestBase {
   private LocalCluster cluster;
 
   @BeforeEach
@@ -31,20 +24,15 @@ class DeferredPointsClusterTest {
   }
 
   private String send(int peer, String method, String path, String body) {
-    try (var http = new RawHttpClient(cluster.peer(peer).process().url())) {
-      var content = Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty());
-      return http.send(method, "/collections/c" + path, Map.of(), content).text();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return cluster.peer(peer).send(method, "/collections/c" + path, body).requireArrival().text();
   }
 
   private String upsert(int from, int to, String parameters) {
-    var points =
-        IntStream.range(from, to)
-            .mapToObj(id -> "{'id':%d,'vector':[%d,1,2,3]}".formatted(id, id))
-            .collect(Collectors.joining(","));
-    return send(0, "PUT", "/points?" + parameters, "{'points':[" + points + "]}");
+    return send(
+        0,
+        "PUT",
+        "/points?" + parameters,
+        Json.points(from, to, "{'id':%1$d,'vector':[%1$d,1,2,3]}"::formatted));
   }
 
   private void assertEveryPeerSees(int points) {
@@ -55,7 +43,7 @@ class DeferredPointsClusterTest {
   }
 
   @Test
-  void aWriteWaitsForItsPointsWithoutBlockingOthers() throws IOException {
+  void aWriteWaitsForItsPointsWithoutBlockingOthers() {
 
     // 64 vectors of 16 bytes reach the indexing threshold of 1 KB.
     var config =
@@ -70,7 +58,6 @@ class DeferredPointsClusterTest {
     // The timeout may also have expired before the write was applied.
     cluster.awaitTrue(
         "applied write",
-        Duration.ofMinutes(1),
         () ->
             IntStream.range(0, 3)
                 .noneMatch(

@@ -3,25 +3,17 @@ package io.sampo.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.PointIdFactory;
-import io.qdrant.client.QdrantClient;
-import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.QueryFactory;
 import io.qdrant.client.VectorsFactory;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.QueryPoints;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,8 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(300)
 class DiagnosticsClusterTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String COLLECTION = "/collections/c";
   private static final int POINTS = 300;
   private static final int DIMENSION = 2;
@@ -54,22 +44,16 @@ class DiagnosticsClusterTest {
   /** Very short vectors are not quantized, because that would save no space. */
   private static final int QUANTIZED_DIMENSION = 64;
 
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private static Peer peer;
   private static OpenApiValidator schemas;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException {
+  static void start(@TempDir Path folder) {
     cluster = LocalCluster.direct(folder, 2);
-    for (var each : cluster.peers()) {
-      each.set("audit.enabled", "true");
-      each.set("service.slow_query_secs", "0");
-    }
-    cluster.start();
+    cluster.set("audit.enabled", "true").set("service.slow_query_secs", "0").start();
     peer = cluster.peer(0);
-    schemas =
-        new OpenApiValidator(
-            send(peer, "GET", "/openapi.json", "").text().getBytes(StandardCharsets.UTF_8));
+    schemas = new OpenApiValidator(peer.get("/openapi.json").json());
     ok(
         "PUT",
         COLLECTION,
@@ -80,16 +64,12 @@ class DiagnosticsClusterTest {
 
   private static String points(int dimension) {
     var random = new Random(1);
-    return IntStream.range(0, POINTS)
-        .mapToObj(id ->
+    return Json.points(
+        0,
+        POINTS,
+        id ->
             "{'id':%d,'vector':%s,'payload':{'k':'private'}}"
-                .formatted(id, random.ints(dimension, 0, 10).boxed().toList()))
-        .collect(Collectors.joining(",", "{'points':[", "]}"));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+                .formatted(id, random.ints(dimension, 0, 10).boxed().toList()));
   }
 
   @Test
@@ -105,10 +85,9 @@ class DiagnosticsClusterTest {
     assertThat(ok("POST", path + "/scroll", "{'limit':5000}").path("points")).hasSize(stored);
     assertThat(ok("POST", path + "/count", ownedBy(shard)).path("count").asInt()).isEqualTo(stored);
     assertThat(ok("POST", path + "/scroll", ownedBy(1 - shard)).path("points")).isEmpty();
-    assertThat(send(peer, "POST", path + "/count", ownedBy(2)).status()).isEqualTo(400);
-    assertThat(send(peer, "POST", COLLECTION + "/shards/2/points/count", "{}").status())
-        .isEqualTo(404);
-    assertThat(send(cluster.peer(1), "POST", path + "/count", "{}").status()).isEqualTo(500);
+    assertThat(peer.post(path + "/count", ownedBy(2)).status()).isEqualTo(400);
+    assertThat(peer.post(COLLECTION + "/shards/2/points/count", "{}").status()).isEqualTo(404);
+    assertThat(cluster.peer(1).post(path + "/count", "{}").status()).isEqualTo(500);
   }
 
   private static String ownedBy(int shard) {
@@ -120,12 +99,11 @@ class DiagnosticsClusterTest {
     var overview =
         cluster.await(
             "both reports and the coordinator",
-            TIMEOUT,
             () ->
                 Optional.of(ok("GET", "/cluster/overview", ""))
                     .filter(all -> all.at("/collections/0/points_count").asInt() == POINTS)
                     .filter(all -> all.hasNonNull("coordinator")));
-    var host = send(cluster.coordinatorsHost(), "GET", "/cluster", "").result();
+    var host = cluster.coordinatorsHost().get("/cluster").result();
     assertThat(overview.path("coordinator")).isEqualTo(host.path("peer_id"));
     assertThat(overview.findValues("disk_total_bytes"))
         .hasSize(2)
@@ -138,10 +116,9 @@ class DiagnosticsClusterTest {
 
   @Test
   void theHistoryIncludesTheRequestsOfOtherPeers() {
-    send(cluster.peer(1), "PUT", "/collections/none/points", "{}");
+    cluster.peer(1).put("/collections/none/points", "{}");
     cluster.awaitTrue(
         "the failed write",
-        TIMEOUT,
         () ->
             ok("GET", "/telemetry/history", "").findValues("write").stream()
                 .anyMatch(rates -> rates.path("errors_per_sec").asDouble() > 0));
@@ -158,7 +135,7 @@ class DiagnosticsClusterTest {
     assertThat(vectors.path("expected_cache_bytes").asInt()).isZero();
     assertThat(report.findValuesAsText("name")).containsExactly("", "s", "k");
     assertThat(report.at("/payload_index/0/usage/ram_bytes").asInt()).isPositive();
-    assertThat(send(peer, "GET", "/collections/none/memory", "").status()).isEqualTo(404);
+    assertThat(peer.get("/collections/none/memory").status()).isEqualTo(404);
   }
 
   @Test
@@ -177,9 +154,7 @@ class DiagnosticsClusterTest {
     ok("PUT", path + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
     ok("PUT", path + "/points?wait=true", points(QUANTIZED_DIMENSION));
     cluster.awaitTrue(
-        "an index",
-        TIMEOUT,
-        () -> ok("GET", path, "").path("indexed_vectors_count").asInt() == POINTS);
+        "an index", () -> ok("GET", path, "").path("indexed_vectors_count").asInt() == POINTS);
 
     var report = ok("GET", path + "/memory", "");
 
@@ -188,13 +163,12 @@ class DiagnosticsClusterTest {
     // A flush or a merge may change the files between the two requests.
     cluster.awaitTrue(
         "the same size in the metrics",
-        TIMEOUT,
         () -> {
           var line =
               "sampo_collection_disk_bytes{id=\"indexed\"} %s.0"
                   .formatted(ok("GET", path + "/memory", "").at("/total/disk_bytes"));
           return cluster.peers().stream()
-              .flatMap(each -> send(each, "GET", "/metrics", "").text().lines())
+              .flatMap(each -> each.get("/metrics").text().lines())
               .anyMatch(line::equals);
         });
   }
@@ -202,29 +176,16 @@ class DiagnosticsClusterTest {
   @Test
   void slowRequestsCoverRestAndGrpcWithoutStoredData() throws Exception {
     ok("PUT", "/collections/g", "{'vectors':{'size':2,'distance':'Dot'}}");
-    try (var client =
-        new QdrantClient(
-            QdrantGrpcClient.newBuilder("127.0.0.1", peer.process().grpcPort(), false, false)
-                .build())) {
-      client
-          .upsertAsync(
-              "g",
-              List.of(
-                  PointStruct.newBuilder()
-                      .setId(PointIdFactory.id(1))
-                      .setVectors(VectorsFactory.vectors(1f, 2f))
-                      .build()))
-          .get();
+    try (var client = GrpcClients.official(peer.process().grpcPort())) {
+      var point =
+          PointStruct.newBuilder()
+              .setId(PointIdFactory.id(1))
+              .setVectors(VectorsFactory.vectors(1f, 2f));
+      client.upsertAsync("g", List.of(point.build())).get();
       for (int i = 0; i < 2; i++) {
         ok("POST", COLLECTION + "/points/query", "{'query':[1," + i + "],'limit':7}");
-        client
-            .queryAsync(
-                QueryPoints.newBuilder()
-                    .setCollectionName("c")
-                    .setQuery(QueryFactory.nearest(1f, (float) i))
-                    .setLimit(7)
-                    .build())
-            .get();
+        var query = QueryPoints.newBuilder().setCollectionName("c").setLimit(7);
+        client.queryAsync(query.setQuery(QueryFactory.nearest(1f, (float) i)).build()).get();
       }
     }
 
@@ -255,14 +216,14 @@ class DiagnosticsClusterTest {
         .collect(Collectors.toSet());
   }
 
-  private static JsonNode explain(String path, String body) throws IOException {
+  private static JsonNode explain(String path, String body) {
     var target = COLLECTION + path + "?wait=true&explain=true";
     ok("POST", target, body);
-    return JSON.readTree(send(peer, "POST", target, body).text()).path("explain");
+    return peer.post(target, body).json().path("explain");
   }
 
   @Test
-  void explainsTheStagesAndSegmentsOfBothPeers() throws IOException {
+  void explainsTheStagesAndSegmentsOfBothPeers() {
     var filter =
         "{'must_not':{'key':'other','match':{'value':'hidden'}},'must':{'key':'k','match':{'value':'private'}}}";
     var profile =
@@ -288,10 +249,8 @@ class DiagnosticsClusterTest {
         .asString()
         .contains("`other`", "keyword");
     assertThat(profile.toString()).doesNotContain("private", "hidden");
-    assertThat(send(peer, "POST", COLLECTION + "/points/query", "{}").text())
-        .doesNotContain("explain");
-    assertThat(send(peer, "POST", COLLECTION + "/points/query?explain=1", "{}").status())
-        .isEqualTo(400);
+    assertThat(peer.post(COLLECTION + "/points/query", "{}").text()).doesNotContain("explain");
+    assertThat(peer.post(COLLECTION + "/points/query?explain=1", "{}").status()).isEqualTo(400);
   }
 
   @ParameterizedTest
@@ -311,8 +270,7 @@ class DiagnosticsClusterTest {
           /points | {'ids':[1,2,3,4,5,6,7,8,9]} | replica
           /points/payload/delete | {'keys':['absent'],'filter':{}} | store
           """)
-  void explainsEveryKindOfRequestOnBothPeers(String path, String body, String step)
-      throws IOException {
+  void explainsEveryKindOfRequestOnBothPeers(String path, String body, String step) {
     assertThat(peersOf(explain(path, body), step)).hasSize(2);
   }
 
@@ -320,63 +278,51 @@ class DiagnosticsClusterTest {
   void eachPeerMeasuresTheRecallOfItsOwnShard() {
     cluster.awaitTrue(
         "a sample on each peer",
-        TIMEOUT,
         () -> {
           ok("POST", COLLECTION + "/points/query", "{'query':[1,2]}");
           return !ok("GET", COLLECTION + "/recall", "").path("searches").isEmpty()
-              && send(cluster.peer(1), "GET", COLLECTION + "/recall", "")
-                  .text()
-                  .contains("\"recall\":1.0");
+              && cluster.peer(1).get(COLLECTION + "/recall").text().contains("\"recall\":1.0");
         });
   }
 
   @Test
   void explainsAGrpcCallInItsTrailer() throws Exception {
-    var key = Metadata.Key.of("x-sampo-explain", Metadata.ASCII_STRING_MARSHALLER);
-    var headers = new Metadata();
-    headers.put(key, "true");
     var trailers = new AtomicReference<Metadata>();
-    var channel =
-        ManagedChannelBuilder.forAddress("127.0.0.1", peer.process().grpcPort())
-            .usePlaintext()
-            .intercept(
-                MetadataUtils.newAttachHeadersInterceptor(headers),
-                MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers))
-            .build();
-    try (var client = new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
+    var explain = GrpcClients.headers("x-sampo-explain", "true");
+    try (var client =
+        GrpcClients.official(
+            peer.process().grpcPort(), explain, GrpcClients.keepTrailers(trailers))) {
       var query =
           QueryPoints.newBuilder().setCollectionName("c").setQuery(QueryFactory.nearest(1f, 2f));
       assertThat(client.queryAsync(query.build()).get()).hasSize(10);
     }
 
-    var profile = JSON.readTree(Objects.requireNonNull(trailers.get()).get(key));
+    var profile =
+        Json.MAPPER.readTree(
+            Objects.requireNonNull(trailers.get()).get(GrpcClients.key("x-sampo-explain")));
     assertThat(peersOf(profile, "segment")).hasSize(2);
   }
 
   @Test
   void auditEntriesOfAllPeersAreMergedNewestFirst() {
-    send(peer, "GET", "/collections/audited", "");
-    send(cluster.peer(1), "GET", "/collections/audited/exists", "");
+    peer.get("/collections/audited");
+    cluster.peer(1).get("/collections/audited/exists");
     var query =
         "{'time_from':'2020-01-01T00:00:00+02:00','time_to':null,'filters':{'collection':'audited'}}";
 
     cluster.awaitTrue(
-        "both entries",
-        TIMEOUT,
-        () -> ok("POST", "/audit/logs", query).path("entries").size() == 2);
+        "both entries", () -> ok("POST", "/audit/logs", query).path("entries").size() == 2);
     assertThat(ok("POST", "/audit/logs", query).findValuesAsText("status"))
         .containsExactly("200", "404");
     assertThat(ok("POST", "/audit/logs", "{'limit':1}").path("entries")).hasSize(1);
-    assertThat(send(peer, "POST", "/audit/logs", "{'limit':10001}").status()).isEqualTo(422);
-    assertThat(send(peer, "POST", "/audit/logs", "{'filters':{'x':'y'}}").status()).isEqualTo(400);
+    assertThat(peer.post("/audit/logs", "{'limit':10001}").status()).isEqualTo(422);
+    assertThat(peer.post("/audit/logs", "{'filters':{'x':'y'}}").status()).isEqualTo(400);
   }
 
   @Test
   void loggingChangesButItsFileDoesNot(@TempDir Path other) {
     var before = ok("GET", "/logger", "");
-    assertThat(
-            send(peer, "POST", "/logger", "{'format':'json','on_disk':{'log_level':'loud'}}")
-                .status())
+    assertThat(peer.post("/logger", "{'format':'json','on_disk':{'log_level':'loud'}}").status())
         .isEqualTo(400);
     assertThat(ok("GET", "/logger", "")).isEqualTo(before);
 
@@ -399,27 +345,14 @@ class DiagnosticsClusterTest {
   void stackTracesAreServedAndTheNativeProfilerIsNot() {
     assertThat(ok("GET", "/stacktrace", "").toString())
         .contains("sampo-flushes-0", "DiagnosticRoutes.java:");
-    assertThat(send(peer, "PATCH", "/debugger", "{}").status()).isEqualTo(501);
+    assertThat(peer.send("PATCH", "/debugger", "{}").status()).isEqualTo(501);
   }
 
   private static JsonNode ok(String method, String path, String body) {
-    var response = send(peer, method, path, body);
-    assertThat(response.status()).as(response.text()).isEqualTo(200);
-    try {
-      assertThat(
-              schemas.violation(
-                  method,
-                  path,
-                  new OracleResponse("200", JSON.readTree(response.text()), Map.of())))
-          .isEmpty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var response = peer.send(method, path, body).require(200);
+    assertThat(
+            schemas.violation(method, path, new OracleResponse("200", response.json(), Map.of())))
+        .isEmpty();
     return response.result();
-  }
-
-  private static RequestOutcome.Responded send(Peer to, String method, String path, String body) {
-    var json = Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty());
-    return (RequestOutcome.Responded) to.send(method, path, json, TIMEOUT);
   }
 }

@@ -1,7 +1,6 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
@@ -13,18 +12,19 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import java.io.IOException;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * Replays oracle steps over gRPC, using only server reflection. Requests and responses use the
  * protobuf JSON mapping.
  */
 public final class GrpcTarget implements OracleTarget {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MAX_RESPONSE_BYTES = 64 << 20;
   private static final long DEADLINE_SECONDS = 30;
 
@@ -42,14 +42,14 @@ public final class GrpcTarget implements OracleTarget {
   }
 
   @Override
-  public OracleResponse send(OracleStep step) throws IOException {
+  public OracleResponse send(OracleStep step) {
     return call(step.service(), step.rpc(), step.request());
   }
 
-  public OracleResponse call(String service, String rpc, JsonNode request) throws IOException {
+  public OracleResponse call(String service, String rpc, JsonNode request) {
     var method = Objects.requireNonNull(services.get(service), service).findMethodByName(rpc);
     var message = DynamicMessage.newBuilder(method.getInputType());
-    JsonFormat.parser().merge(request.toString(), message);
+    Uncheck.run(() -> JsonFormat.parser().merge(request.toString(), message));
     try {
       var response =
           ClientCalls.blockingUnaryCall(
@@ -66,17 +66,18 @@ public final class GrpcTarget implements OracleTarget {
                   .build(),
               CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS),
               message.build());
-      var printed = JsonFormat.printer().preservingProtoFieldNames().print(response);
-      return new OracleResponse("OK", JSON.readTree(printed), Map.of());
+      var printed =
+          Uncheck.get(() -> JsonFormat.printer().preservingProtoFieldNames().print(response));
+      return new OracleResponse("OK", Json.parse(printed), Map.of());
     } catch (StatusRuntimeException e) {
       var text = Objects.requireNonNullElse(e.getStatus().getDescription(), "");
       return new OracleResponse(
-          e.getStatus().getCode().name(), JSON.valueToTree(Map.of("message", text)), Map.of());
+          e.getStatus().getCode().name(), Json.of(Map.of("message", text)), Map.of());
     }
   }
 
   @Override
-  public void reset() throws IOException {
+  public void reset() {
     for (var collection : ask("List", Map.of()).path("collections")) {
       ask("Delete", Map.of("collection_name", collection.path("name").asText()));
     }
@@ -86,10 +87,10 @@ public final class GrpcTarget implements OracleTarget {
     }
   }
 
-  private JsonNode ask(String rpc, Map<String, ?> request) throws IOException {
-    var response = call("qdrant.Collections", rpc, JSON.valueToTree(request));
+  private JsonNode ask(String rpc, Map<String, ?> request) {
+    var response = call("qdrant.Collections", rpc, Json.of(request));
     if (!response.status().equals("OK")) {
-      throw new IOException(rpc + ": " + response);
+      throw new Violation(rpc + " failed", response.toString());
     }
     return response.body();
   }

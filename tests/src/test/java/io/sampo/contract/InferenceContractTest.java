@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.PointIdFactory;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.QueryFactory;
@@ -16,22 +13,22 @@ import io.qdrant.client.ValueFactory;
 import io.qdrant.client.VectorFactory;
 import io.qdrant.client.VectorsFactory;
 import io.qdrant.client.grpc.Points;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +44,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @Timeout(300)
 class InferenceContractTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String API_KEY = "sampo-secret";
   private static final String C = "/collections/c";
   private static final String QUERY = C + "/points/query";
@@ -56,23 +52,10 @@ class InferenceContractTest {
   @AutoClose private static MockModelServer models;
   @AutoClose private static SampoProcess server;
 
-  private record Response(int status, Map<String, String> headers, JsonNode json) {
-    String error() {
-      return json.at("/status/error").asText();
-    }
-
-    List<Integer> ids() {
-      assertThat(status).as("%s", json).isEqualTo(200);
-      return json.path("result").findValues("id").stream().map(JsonNode::asInt).toList();
-    }
-
-    int tokens(String model) {
-      return json.at("/usage/inference/models").path(model).path("tokens").asInt();
-    }
-  }
+  private static Rest rest;
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() {
     models = new MockModelServer();
     var variables = new HashMap<String, String>();
     Map.of(
@@ -91,6 +74,7 @@ class InferenceContractTest {
     variables.put("QDRANT__SERVICE__SLOW_QUERY_SECS", "0.001");
     variables.put("QDRANT__STORAGE__PERFORMANCE__UPDATE_RATE_LIMIT", "1");
     server = SampoProcess.start(folder, variables);
+    rest = server.with(Rest.KEY_HEADER, API_KEY);
   }
 
   @BeforeEach
@@ -110,7 +94,7 @@ class InferenceContractTest {
 
     var response = upsert("mock/reversed", texts);
 
-    assertThat(response.tokens("mock/reversed")).isEqualTo(10);
+    assertThat(tokens(response, "mock/reversed")).isEqualTo(10);
     assertThat(models.drainCalls())
         .allMatch(call -> call.path().equals("/v1/embeddings"))
         .map(call -> call.body().path("input").size())
@@ -166,20 +150,20 @@ class InferenceContractTest {
     var byText = ok("POST", QUERY + path, body.replace("$", text("b")));
 
     var byVector = ok("POST", QUERY + path, body.replace("$", "[0, 1, 0]"));
-    assertThat(byText.ids()).isNotEmpty();
-    assertThat(byText.json().path("result")).isEqualTo(byVector.json().path("result"));
+    assertThat(ids(byText)).isNotEmpty();
+    assertThat(byText.result()).isEqualTo(byVector.result());
   }
 
   @Test
   void cachesQueriesButNotPoints() {
     var query = "{'query': %s}".formatted(text("cached"));
 
-    assertThat(ok("POST", QUERY, query).tokens("mock/m")).isEqualTo(1);
+    assertThat(tokens(ok("POST", QUERY, query), "mock/m")).isEqualTo(1);
     assertThat(ok("POST", QUERY, query).json().has("usage")).isFalse();
-    assertThat(upsert("mock/m", "cached").tokens("mock/m")).isEqualTo(1);
+    assertThat(tokens(upsert("mock/m", "cached"), "mock/m")).isEqualTo(1);
 
     assertThat(models.drainCalls()).hasSize(2);
-    assertThat(raw("GET", "/metrics", Map.of(), "").text())
+    assertThat(rest.get("/metrics").text())
         .containsPattern("sampo_inference_cache_hits_total\\{provider=\"mock\"} [1-9]")
         .containsPattern("sampo_inference_tokens_total\\{provider=\"mock\"} [1-9]")
         .containsPattern("sampo_inference_calls_total\\{outcome=\"ok\",provider=\"mock\"} [1-9]");
@@ -194,7 +178,7 @@ class InferenceContractTest {
 
     assertThat(vector(0)).isEqualTo("[1.0,1.0,0.0]");
     assertThat(models.drainCalls().getFirst().body())
-        .isEqualTo(parse("{'model': 'wide', 'input': ['ab'], 'task': 'x'}"));
+        .isEqualTo(Json.quoted("{'model': 'wide', 'input': ['ab'], 'task': 'x'}"));
   }
 
   @Test
@@ -208,25 +192,22 @@ class InferenceContractTest {
 
     var written = ok("PUT", C + "/points?wait=true", points);
     var found =
-        send(
-            "POST",
-            QUERY,
-            Map.of("api-key", token),
-            "{'query': {'text': 'a', 'model': 'sparse'}, 'using': 's'}");
+        rest.with("api-key", token)
+            .post(QUERY, "{'query': {'text': 'a', 'model': 'sparse'}, 'using': 's'}");
 
-    assertThat(written.tokens("clip")).isEqualTo(2);
+    assertThat(tokens(written, "clip")).isEqualTo(2);
     assertThat(vector(0)).isEqualTo("[0.0,2.0,0.0]");
-    assertThat(found.ids()).containsExactly(1);
+    assertThat(ids(found)).containsExactly(1);
     assertThat(models.drainCalls())
         .map(MockModelServer.Call::body)
         .containsExactly(
-            parse(
+            Json.quoted(
                 """
                 {'inference': 'update', 'token': 'token-secret', 'inputs': [
                   {'data': 'bb', 'data_type': 'image', 'model': 'clip', 'options': {'k': 1}},
                   {'data': {'x': 'aa'}, 'data_type': 'object', 'model': 'sparse', 'options': null}]}\
                 """),
-            parse(
+            Json.quoted(
                 """
                 {'inference': 'search', 'token': 'alice', 'inputs': [
                   {'data': 'a', 'data_type': 'text', 'model': 'sparse', 'options': null}]}\
@@ -259,49 +240,45 @@ class InferenceContractTest {
         "{'operations': [{'upsert': {'points': [{'id': 9, 'vector': [1, 1, 1]}]}}, {'upsert': %s}]}"
             .formatted(points(model, "a", "b"));
 
-    var response = send("POST", C + "/points/batch?wait=true", Map.of(), batch);
+    var response = rest.post(C + "/points/batch?wait=true", batch);
 
-    assertThat(response.error()).contains(error).doesNotContain("secret", "127.0.0.1");
+    assertThat(error(response)).contains(error).doesNotContain("secret", "127.0.0.1");
     assertThat(response.status()).isEqualTo(status);
     assertThat(response.headers().get("retry-after")).isEqualTo(status == 429 ? "7" : null);
     // A rejected call is halved, until it has one input.
     assertThat(models.drainCalls()).hasSize(model.matches(".*status-(400|422)") ? 2 : 1);
-    assertThat(ok("POST", QUERY, "{}").ids()).isEmpty();
+    assertThat(ids(ok("POST", QUERY, "{}"))).isEmpty();
     assertThat(server.output()).doesNotContain("secret");
   }
 
   @Test
   void aTimeoutWritesNothingAndFreesTheConnection() {
-    var update =
-        send("PUT", C + "/points?wait=true&timeout=1", Map.of(), points("mock/stalled", "a"));
-    var query =
-        send(
-            "POST", QUERY + "?timeout=1", Map.of(), "{'query': {'text': 'a', 'model': 'stalled'}}");
+    var update = rest.put(C + "/points?wait=true&timeout=1", points("mock/stalled", "a"));
+    var query = rest.post(QUERY + "?timeout=1", "{'query': {'text': 'a', 'model': 'stalled'}}");
 
-    assertThat(update.error()).contains("'Inference by provider `mock`' timed out after 1s");
-    assertThat(query.error()).contains("'Inference by the inference service' timed out after 1s");
-    assertThat(ok("POST", QUERY, "{}").ids()).isEmpty();
-    assertThat(upsert("mock/m", "a").tokens("mock/m")).isEqualTo(1);
+    assertThat(error(update)).contains("'Inference by provider `mock`' timed out after 1s");
+    assertThat(error(query)).contains("'Inference by the inference service' timed out after 1s");
+    assertThat(ids(ok("POST", QUERY, "{}"))).isEmpty();
+    assertThat(tokens(upsert("mock/m", "a"), "mock/m")).isEqualTo(1);
   }
 
   @Test
-  void aSlowCallDelaysNoOtherRequest() throws InterruptedException {
-    var slow =
-        CompletableFuture.supplyAsync(() -> upsert("mock/held", "a"), Thread::startVirtualThread);
-    models.arrived.acquire();
+  void aSlowCallDelaysNoOtherRequest() {
+    var slow = Waits.start(() -> upsert("mock/held", "a"));
+    models.arrived.acquireUninterruptibly();
 
     ok("PUT", C + "/points?wait=true", "{'points': [{'id': 5, 'vector': [1, 0, 0]}]}");
-    assertThat(ok("POST", QUERY, "{'query': %s}".formatted(text("a meanwhile"))).ids())
+    assertThat(ids(ok("POST", QUERY, "{'query': %s}".formatted(text("a meanwhile")))))
         .containsExactly(5);
 
     assertThat(slow).isNotDone();
     models.gate.release();
-    assertThat(slow.join().tokens("mock/held")).isEqualTo(1);
+    assertThat(tokens(slow.join(), "mock/held")).isEqualTo(1);
   }
 
   @Test
   void sendsEachKeyOnlyToItsProvider() {
-    var headers = Map.of("Listed-Api-Key", "listed-secret", "other-api-key", "other-secret");
+    var client = rest.with("Listed-Api-Key", "listed-secret").with("other-api-key", "other-secret");
     var points =
         """
         {'points': [{'id': 0, 'vector': {'text': 'a', 'model': 'mock/m'}},
@@ -310,7 +287,7 @@ class InferenceContractTest {
           {'id': 3, 'vector': {'text': 'a', 'model': 'elsewhere', 'options': {'mock-api-key': 'own-secret'}}}]}\
         """;
 
-    assertThat(send("PUT", C + "/points?wait=true", headers, points).status()).isEqualTo(200);
+    client.call("PUT", C + "/points?wait=true", points);
 
     var secret = Pattern.compile("\\w+-secret");
     assertThat(models.drainCalls())
@@ -349,14 +326,12 @@ class InferenceContractTest {
           """)
   void anInvalidInputCallsNoServer(String vector, String error) {
     var response =
-        send(
-            "PUT",
+        rest.put(
             C + "/points",
-            Map.of(),
             "{'points': [{'id': 0, 'vector': %s}, {'id': 1, 'vector': %s}]}"
                 .formatted(text("a"), vector));
 
-    assertThat(response.error()).contains(error).doesNotContain("secret");
+    assertThat(error(response)).contains(error).doesNotContain("secret");
     assertThat(response.status()).isEqualTo(400);
     assertThat(models.drainCalls()).isEmpty();
   }
@@ -368,47 +343,28 @@ class InferenceContractTest {
         C,
         "{'strict_mode_config': {'enabled': true, 'upsert_max_batchsize': 1, 'max_query_limit': 10, 'sparse_config': {'s': {'max_length': 2}}}}");
 
-    assertThat(send("PUT", C + "/points", Map.of(), points("mock/m", "a", "b")).status())
+    assertThat(rest.put(C + "/points", points("mock/m", "a", "b")).status()).isEqualTo(400);
+    assertThat(rest.post(QUERY, "{'query': %s, 'limit': 11}".formatted(text("strict"))).status())
         .isEqualTo(400);
-    assertThat(
-            send("POST", QUERY, Map.of(), "{'query': %s, 'limit': 11}".formatted(text("strict")))
-                .status())
-        .isEqualTo(400);
-    assertThat(send("PUT", "/collections/none/points", Map.of(), points("mock/m", "a")).status())
-        .isEqualTo(404);
+    assertThat(rest.put("/collections/none/points", points("mock/m", "a")).status()).isEqualTo(404);
     assertThat(models.drainCalls()).isEmpty();
     assertThat(
-            send(
-                    "PUT",
+            error(
+                rest.put(
                     C + "/points",
-                    Map.of(),
-                    "{'points': [{'id': 0, 'vector': {'s': {'text': 'a', 'model': 'sparse'}}}]}")
-                .error())
+                    "{'points': [{'id': 0, 'vector': {'s': {'text': 'a', 'model': 'sparse'}}}]}")))
         .contains("Sparse vector");
   }
 
   @Test
   void aRepeatedUpdateIsRecognizedAlthoughItsVectorsDiffer() {
-    var key = Map.of("idempotency-key", "once");
+    var keyed = rest.with("idempotency-key", "once").below(C + "/points/batch?wait=true");
     var batch = "{'operations': [{'delete': {'points': [7]}}, {'upsert': %s}]}";
-    send("POST", C + "/points/batch?wait=true", key, batch.formatted(points("mock/noisy", "a")));
+    keyed.post("", batch.formatted(points("mock/noisy", "a")));
     var first = vector(0);
 
-    assertThat(
-            send(
-                    "POST",
-                    C + "/points/batch?wait=true",
-                    key,
-                    batch.formatted(points("mock/noisy", "a")))
-                .status())
-        .isEqualTo(200);
-    assertThat(
-            send(
-                    "POST",
-                    C + "/points/batch?wait=true",
-                    key,
-                    batch.formatted(points("mock/noisy", "b")))
-                .status())
+    assertThat(keyed.post("", batch.formatted(points("mock/noisy", "a"))).status()).isEqualTo(200);
+    assertThat(keyed.post("", batch.formatted(points("mock/noisy", "b"))).status())
         .isBetween(400, 499);
     assertThat(vector(0)).isEqualTo(first);
   }
@@ -427,30 +383,30 @@ class InferenceContractTest {
     assertThat(all.json().findValues("score")).map(JsonNode::asInt).containsExactly(3, 3, 2, 1, 0);
     assertThat(all.json().findValuesAsText("text"))
         .containsExactly("aaa!!!", "aaa!!!", "b!!", "aaaa!", "aa");
-    assertThat(all.tokens("mock/ranker")).isEqualTo(4);
+    assertThat(tokens(all, "mock/ranker")).isEqualTo(4);
     assertThat(models.drainCalls())
         .singleElement()
         .matches(call ->
             call.path().equals("/v1/rerank")
                 && call.body().path("query").asText().equals("q")
                 && !call.body().has("field"));
-    assertThat(ok("POST", QUERY, "{%s, 'offset': 2, 'limit': 1}".formatted(prefetch)).ids())
+    assertThat(ids(ok("POST", QUERY, "{%s, 'offset': 2, 'limit': 1}".formatted(prefetch))))
         .containsExactly(3);
     assertThat(
-            ok(
+            ids(
+                ok(
                     "POST",
                     QUERY,
                     "{%s, 'score_threshold': 1, 'filter': {'must_not': {'has_id': [1, 5]}}}"
-                        .formatted(prefetch))
-                .ids())
+                        .formatted(prefetch))))
         .containsExactly(4, 3, 0);
     assertThat(
-            ok(
+            ids(
+                ok(
                     "POST",
                     QUERY,
                     "{'prefetch': {%s, 'limit': 3}, 'query': [0, 1, 0], 'limit': 1}"
-                        .formatted(prefetch))
-                .ids())
+                        .formatted(prefetch))))
         .containsExactly(3);
     assertThat(
             ok(
@@ -480,7 +436,7 @@ class InferenceContractTest {
             QUERY + "/batch",
             "{'searches': [%s]}".formatted(String.join(",", Collections.nCopies(140, query))));
 
-    assertThat(batch.json().path("result"))
+    assertThat(batch.result())
         .hasSize(140)
         .allSatisfy(result ->
             assertThat(result.findValues("score")).map(JsonNode::asInt).containsExactly(3, 2));
@@ -505,14 +461,12 @@ class InferenceContractTest {
     upsert("mock/m", "a", "b");
 
     var response =
-        send(
-            "POST",
+        rest.post(
             QUERY,
-            Map.of(),
             "{'prefetch': %s, 'query': {'text': 'q', 'model': '%s', 'options': %s}}"
                 .formatted(prefetch, model, options));
 
-    assertThat(response.error()).contains(error);
+    assertThat(error(response)).contains(error);
   }
 
   @Test
@@ -520,11 +474,8 @@ class InferenceContractTest {
     upsert("mock/m", "a");
 
     var response =
-        send(
-            "POST",
-            QUERY,
-            Map.of("x-sampo-explain", "true"),
-            "{'prefetch': {'query': %s}, %s}".formatted(text("a"), rerank("text")));
+        rest.with("x-sampo-explain", "true")
+            .post(QUERY, "{'prefetch': {'query': %s}, %s}".formatted(text("a"), rerank("text")));
 
     assertThat(response.json().toString()).contains("\"embed\"", "\"rerank\"");
   }
@@ -536,18 +487,15 @@ class InferenceContractTest {
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
       var url = "http://127.0.0.1:" + proxy.socket().getLocalPort();
       try (var plain =
-              SampoProcess.start(
-                  own, Map.of("HTTP_PROXY", url, "HTTPS_PROXY", url, "NO_PROXY", "none"));
-          var http = new RawHttpClient(plain.url())) {
-        http.send("PUT", C, Optional.of("{\"vectors\": {\"size\": 3, \"distance\": \"Dot\"}}"));
-        var points = points("openai/text-embedding-3-small", "a").replace('\'', '"');
+          SampoProcess.start(
+              own, Map.of("HTTP_PROXY", url, "HTTPS_PROXY", url, "NO_PROXY", "none"))) {
+        plain.put(C, "{'vectors': {'size': 3, 'distance': 'Dot'}}");
 
-        var response = http.send("PUT", C + "/points", Optional.of(points));
+        var response = plain.put(C + "/points", points("openai/text-embedding-3-small", "a"));
 
         assertThat(response.text())
             .contains("InferenceService URL not configured", "set inference.providers.NAME.url");
-        assertThat(http.send("GET", "/metrics", Optional.empty()).text())
-            .doesNotContain("sampo_inference");
+        assertThat(plain.get("/metrics").require(200).text()).doesNotContain("sampo_inference");
         proxy.configureBlocking(false);
         assertThat(proxy.accept()).isNull();
       }
@@ -556,30 +504,25 @@ class InferenceContractTest {
 
   @Test
   void describesItsModels() {
-    assertThat(ok("GET", "/inference/models", "").json().path("result"))
+    assertThat(ok("GET", "/inference/models", "").result())
         .isEqualTo(
-            parse(
+            Json.quoted(
                 "{'embedding': ['listed/org/small'], 'reranking': ['mock/ranker', 'mock/ranker-short'], 'inference_service': true}"));
-    assertThat(
-            ok("POST", "/inference/describe", "{'model': 'listed/org/small'}")
-                .json()
-                .path("result"))
-        .isEqualTo(parse("{'type': 'dense', 'size': 3}"));
-    assertThat(ok("POST", "/inference/describe", "{'model': 'bm25'}").json().path("result"))
-        .isEqualTo(parse("{'type': 'sparse', 'size': null}"));
+    assertThat(ok("POST", "/inference/describe", "{'model': 'listed/org/small'}").result())
+        .isEqualTo(Json.quoted("{'type': 'dense', 'size': 3}"));
+    assertThat(ok("POST", "/inference/describe", "{'model': 'bm25'}").result())
+        .isEqualTo(Json.quoted("{'type': 'sparse', 'size': null}"));
   }
 
   @Test
   void embedsAndReranksOverGrpc() throws Exception {
     var token = JWT.create().withSubject("bob").sign(Algorithm.HMAC256(API_KEY));
-    var metadata = new Metadata();
-    metadata.put(Metadata.Key.of("mock-api-key", Metadata.ASCII_STRING_MARSHALLER), "grpc-secret");
     try (var client =
         QdrantGrpcClient.newBuilder("127.0.0.1", server.grpcPort(), false, false)
             .withApiKey(token)
             .build()) {
       var stub =
-          client.points().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+          client.points().withInterceptors(GrpcClients.headers("mock-api-key", "grpc-secret"));
       var upsert = Points.UpsertPoints.newBuilder().setCollectionName("c").setWait(true);
       for (var text : List.of("aa", "a!", "b!!")) {
         upsert.addPoints(
@@ -635,11 +578,8 @@ class InferenceContractTest {
   }
 
   private static String points(String model, String... texts) {
-    return IntStream.range(0, texts.length)
-        .mapToObj(id ->
-            "{'id': %d, 'vector': {'text': '%s', 'model': '%s'}, 'payload': {'text': '%2$s'}}"
-                .formatted(id, texts[id], model))
-        .collect(Collectors.joining(",", "{'points': [", "]}"));
+    var point = "{'id': %d, 'vector': {'text': '%s', 'model': '%s'}, 'payload': {'text': '%2$s'}}";
+    return Json.points(0, texts.length, id -> point.formatted(id, texts[id], model));
   }
 
   private static Response upsert(String model, String... texts) {
@@ -652,39 +592,18 @@ class InferenceContractTest {
   }
 
   private static Response ok(String method, String path, String body) {
-    var response = send(method, path, Map.of(), body);
-    assertThat(response.status()).as("%s", response.json()).isEqualTo(200);
-    return response;
+    return rest.send(method, path, body).require(200);
   }
 
-  private static Response send(
-      String method, String path, Map<String, String> headers, String body) {
-    var response = raw(method, path, headers, body);
-    try {
-      return new Response(response.status(), response.headers(), JSON.readTree(response.body()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static String error(Response response) {
+    return response.json().at("/status/error").asText();
   }
 
-  /** Sends JSON that is written with single quotes. */
-  private static RawHttpClient.Response raw(
-      String method, String path, Map<String, String> headers, String body) {
-    var all = new HashMap<>(headers);
-    all.putIfAbsent("api-key", API_KEY);
-    try (var http = new RawHttpClient(server.url(), Duration.ofMinutes(4))) {
-      return http.send(
-          method, path, all, Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static List<Integer> ids(Response response) {
+    return response.result().findValues("id").stream().map(JsonNode::asInt).toList();
   }
 
-  private static JsonNode parse(String json) {
-    try {
-      return JSON.readTree(json.replace('\'', '"'));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static int tokens(Response response, String model) {
+    return response.json().at("/usage/inference/models").path(model).path("tokens").asInt();
   }
 }

@@ -23,7 +23,7 @@ class MalformedContractTest {
   }
 
   private static void assertRejected(Path folder, int bodies) throws IOException {
-    try (var server = SampoProcess.start(folder, MalformedMain.SMALL);
+    try (var server = SampoProcess.start(folder, BadRequests.SMALL);
         var requests = new MalformedRequests(server.url(), server.grpcPort(), 1)) {
       assertThat(requests.run(bodies, "")).hasSizeGreaterThan(40);
       assertThat(requests.faults()).isEmpty();

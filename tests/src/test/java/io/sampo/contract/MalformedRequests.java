@@ -1,21 +1,19 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import java.io.ByteArrayInputStream;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
+import io.sampo.harness.RawHttpClient;
+import io.sampo.harness.Rest;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Fuzzes a server with seeded mutations of the oracle requests. Each endpoint gets equal numbers of
@@ -34,7 +33,6 @@ import java.util.concurrent.TimeUnit;
  * API specifies, and a collection that receives only malformed requests must not change.
  */
 final class MalformedRequests implements Closeable {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * The collection that receives malformed requests. Requests with unusual values go to {@code
@@ -55,14 +53,16 @@ final class MalformedRequests implements Closeable {
   /** Request count and maximum latency of one endpoint. */
   record Stats(String kind, int requests, long slowestMillis) {}
 
+  private final Rest server;
   private final RawHttpClient http;
   private final ManagedChannel channel;
   private final long seed;
   private final List<String> faults = new ArrayList<>();
 
   MalformedRequests(URI rest, int grpcPort, long seed) {
+    this.server = Rest.at(rest);
     this.http = new RawHttpClient(rest);
-    this.channel = NettyChannelBuilder.forAddress(rest.getHost(), grpcPort).usePlaintext().build();
+    this.channel = GrpcClients.channel(grpcPort);
     this.seed = seed;
   }
 
@@ -104,31 +104,18 @@ final class MalformedRequests implements Closeable {
     return stats;
   }
 
-  private void fill(String collection) throws IOException {
-    succeed("PUT", "/collections/" + collection, "{\"vectors\":{\"size\":4,\"distance\":\"Dot\"}}");
-    succeed(
-        "PUT",
-        "/collections/" + collection + "/points?wait=true",
-        "{\"points\":[{\"id\":1,\"vector\":[1,0,0,0],\"payload\":{\"k\":\"a\"}},"
-            + "{\"id\":2,\"vector\":[0,1,0,0],\"payload\":{\"k\":\"b\"}}]}");
-  }
-
-  private void succeed(String method, String path, String body) throws IOException {
-    var response = http.send(method, path, Optional.of(body));
-    if (response.status() != 200) {
-      throw new IOException(response.text());
-    }
+  private void fill(String collection) {
+    server.call("PUT", "/collections/" + collection, "{'vectors':{'size':4,'distance':'Dot'}}");
+    var points =
+        "{'points':[{'id':1,'vector':[1,0,0,0],'payload':{'k':'a'}},{'id':2,'vector':[0,1,0,0],'payload':{'k':'b'}}]}";
+    server.call("PUT", "/collections/" + collection + "/points?wait=true", points);
   }
 
   /** Returns the observable state of the collection that must not change. */
-  private JsonNode state() throws IOException {
-    var all = JSON.createArrayNode();
-    for (var path : List.of("", "/digest", "/aliases")) {
-      all.add(
-          JSON.readTree(http.send("GET", "/collections/" + KEPT + path, Optional.empty()).body())
-              .path("result"));
-    }
-    return all;
+  private List<JsonNode> state() {
+    return Stream.of("", "/digest", "/aliases")
+        .map(server.below("/collections/" + KEPT)::read)
+        .toList();
   }
 
   /** Returns valid request bodies, keyed by method and path template. */
@@ -183,14 +170,13 @@ final class MalformedRequests implements Closeable {
     return new Stats(kind, 2 * each, TimeUnit.NANOSECONDS.toMillis(slowest));
   }
 
-  private static boolean isFine(RawHttpClient.Response response, boolean broken)
-      throws IOException {
+  private static boolean isFine(RawHttpClient.Reply response, boolean broken) {
     int status = response.status();
     if (status == 200 || status == 202) {
       return !broken;
     }
     boolean rejected = (status >= 400 && status < 500) || response.text().contains(NO_INFERENCE);
-    return rejected && JSON.readTree(response.body()).at("/status/error").isTextual();
+    return rejected && Json.parse(response.text()).at("/status/error").isTextual();
   }
 
   /** Returns valid gRPC messages, keyed by method. */
@@ -267,35 +253,11 @@ final class MalformedRequests implements Closeable {
 
   private Status call(String method, byte[] message) {
     try {
-      ClientCalls.blockingUnaryCall(
-          channel,
-          MethodDescriptor.<byte[], byte[]>newBuilder()
-              .setType(MethodDescriptor.MethodType.UNARY)
-              .setFullMethodName(method)
-              .setRequestMarshaller(new Bytes())
-              .setResponseMarshaller(new Bytes())
-              .build(),
-          CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS),
-          message);
+      var options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+      ClientCalls.blockingUnaryCall(channel, GrpcClients.rawMethod(method), options, message);
       return Status.OK;
     } catch (StatusRuntimeException e) {
       return e.getStatus();
-    }
-  }
-
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-    @Override
-    public InputStream stream(byte[] value) {
-      return new ByteArrayInputStream(value);
-    }
-
-    @Override
-    public byte[] parse(InputStream stream) {
-      try {
-        return stream.readAllBytes();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
     }
   }
 

@@ -3,21 +3,17 @@ package io.sampo.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.sampo.harness.Json;
+import io.sampo.harness.Website;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -30,10 +26,8 @@ import java.util.stream.Stream;
  * marks. Each input costs one token.
  */
 public final class MockModelServer implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final HttpServer server;
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Website server = new Website(this::serve);
   private final ConcurrentLinkedQueue<Call> calls = new ConcurrentLinkedQueue<>();
   private final AtomicInteger noise = new AtomicInteger();
 
@@ -45,15 +39,8 @@ public final class MockModelServer implements AutoCloseable {
 
   public record Call(String path, Headers headers, JsonNode body) {}
 
-  public MockModelServer() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.setExecutor(threads);
-    server.createContext("/", this::serve);
-    server.start();
-  }
-
   public String url() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+    return "http://127.0.0.1:" + server.port();
   }
 
   /** Returns the calls since the last time. */
@@ -62,12 +49,12 @@ public final class MockModelServer implements AutoCloseable {
   }
 
   private void serve(HttpExchange exchange) throws IOException {
-    try (exchange) {
+    try {
       var call =
           new Call(
               exchange.getRequestURI().getPath(),
               exchange.getRequestHeaders(),
-              JSON.readTree(exchange.getRequestBody()));
+              Json.MAPPER.readTree(exchange.getRequestBody()));
       calls.add(call);
       var model = call.body().findPath("model").asText();
       if (model.startsWith("status-")) {
@@ -156,14 +143,12 @@ public final class MockModelServer implements AutoCloseable {
   }
 
   private static void send(HttpExchange exchange, int status, Object body) throws IOException {
-    var bytes = body instanceof byte[] raw ? raw : JSON.writeValueAsBytes(body);
-    exchange.sendResponseHeaders(status, bytes.length);
-    exchange.getResponseBody().write(bytes);
+    Website.respond(
+        exchange, status, body instanceof byte[] raw ? raw : Json.MAPPER.writeValueAsBytes(body));
   }
 
   @Override
   public void close() {
-    threads.shutdownNow();
-    server.stop(0);
+    server.close();
   }
 }

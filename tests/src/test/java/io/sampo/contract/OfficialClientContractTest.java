@@ -6,10 +6,10 @@ import static io.qdrant.client.PointIdFactory.id;
 import static io.qdrant.client.QueryFactory.nearest;
 import static io.qdrant.client.ValueFactory.value;
 import static io.qdrant.client.VectorsFactory.vectors;
+import static io.sampo.harness.GrpcClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.qdrant.client.QdrantClient;
@@ -29,17 +29,11 @@ import io.qdrant.client.grpc.Points.RetrievedPoint;
 import io.qdrant.client.grpc.Points.ScoredPoint;
 import io.qdrant.client.grpc.Points.ScrollPoints;
 import io.qdrant.client.grpc.Points.UpdateStatus;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,13 +41,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the official Java client against a server in a separate process. */
 class OfficialClientContractTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final UUID SOME = UUID.fromString("550e8400-e29b-41d4-a716-446655440000");
   private static final String ANIMALS = "animals";
 
   @TempDir private static Path folder;
-  private static SampoProcess server;
-  private static QdrantClient client;
+  @AutoClose private static SampoProcess server;
+  @AutoClose private static QdrantClient client;
 
   @BeforeAll
   static void start() {
@@ -61,12 +54,6 @@ class OfficialClientContractTest {
     client =
         new QdrantClient(
             QdrantGrpcClient.newBuilder("127.0.0.1", server.grpcPort(), false).build());
-  }
-
-  @AfterAll
-  static void stop() {
-    client.close();
-    server.close();
   }
 
   @BeforeEach
@@ -203,7 +190,7 @@ class OfficialClientContractTest {
   }
 
   @Test
-  void collectionInfoWarnsOfIgnoredSettings() throws IOException {
+  void collectionInfoWarnsOfIgnoredSettings() {
     done(
         client.createCollectionAsync(
             "warned",
@@ -217,10 +204,8 @@ class OfficialClientContractTest {
     assertThat(warnings).hasSize(1);
     var message = warnings.getFirst().getMessage();
     assertThat(message).contains("requires quantization");
-    try (var http = new RawHttpClient(server.url())) {
-      assertThat(http.send("GET", "/collections/warned", Map.of(), Optional.empty()).text())
-          .contains("\"warnings\":[{\"message\":\"" + message + "\"}]");
-    }
+    assertThat(server.get("/collections/warned").text())
+        .contains("\"warnings\":[{\"message\":\"" + message + "\"}]");
     done(client.deleteCollectionAsync("warned"));
   }
 
@@ -251,18 +236,5 @@ class OfficialClientContractTest {
         .setVectors(vectors(vector))
         .putAllPayload(payload)
         .build();
-  }
-
-  private static <A> A done(ListenableFuture<A> future) {
-    try {
-      return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof StatusRuntimeException status) {
-        throw status;
-      }
-      throw new AssertionError(e);
-    } catch (InterruptedException | TimeoutException e) {
-      throw new AssertionError(e);
-    }
   }
 }

@@ -1,12 +1,10 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,15 +20,14 @@ import java.util.Optional;
  * @see <a href="https://spec.openapis.org/oas/v3.1.0">OpenAPI 3.1</a>
  */
 final class OpenApiValidator {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final SchemaRegistry SCHEMAS =
       SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
   private final JsonNode description;
   private final Map<String, Schema> schemas = new HashMap<>();
 
-  OpenApiValidator(byte[] description) throws IOException {
-    this.description = JSON.readTree(description);
+  OpenApiValidator(JsonNode description) {
+    this.description = description;
   }
 
   /**

@@ -2,9 +2,7 @@ package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.sampo.harness.Json;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -24,15 +22,13 @@ class OpenApiValidatorTest {
           "additionalProperties": false}}}}
       """;
 
-  private static boolean isDescribed(String path, String status, String body) throws IOException {
-    var response = new OracleResponse(status, new ObjectMapper().readTree(body), Map.of());
-    return new OpenApiValidator(DESCRIPTION.getBytes(StandardCharsets.UTF_8))
-        .violation("GET", path, response)
-        .isEmpty();
+  private static boolean isDescribed(String path, String status, String body) {
+    var response = new OracleResponse(status, Json.parse(body), Map.of());
+    return new OpenApiValidator(Json.parse(DESCRIPTION)).violation("GET", path, response).isEmpty();
   }
 
   @Test
-  void findsWhatIsNotAsDescribed() throws IOException {
+  void findsWhatIsNotAsDescribed() {
     assertThat(isDescribed("/a/1?x=y", "200", "{\"n\":1}")).isTrue();
     assertThat(isDescribed("/a/1", "200", "{\"n\":1.5}")).isFalse();
     assertThat(isDescribed("/a/1", "200", "{\"m\":1}")).isFalse();

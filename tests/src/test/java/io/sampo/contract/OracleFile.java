@@ -1,6 +1,6 @@
 package io.sampo.contract;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.harness.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -47,8 +47,6 @@ public record OracleFile(String name, Map<String, List<OracleStep>> scenarios) {
   /** Names of the gRPC oracle files. */
   public static final List<String> GRPC = List.of("grpc");
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /** Reads a file from the class path. */
   public static OracleFile load(String name) {
     var scenarios = new LinkedHashMap<String, List<OracleStep>>();
@@ -72,11 +70,7 @@ public record OracleFile(String name, Map<String, List<OracleStep>> scenarios) {
   }
 
   static OracleStep parse(String file, int line, String text) {
-    try {
-      return new OracleStep(file, line, JSON.readTree(text));
-    } catch (IOException e) {
-      throw new UncheckedIOException(file + ":" + line, e);
-    }
+    return new OracleStep(file, line, Json.parse(text));
   }
 
   private static List<String> lines(String name) {

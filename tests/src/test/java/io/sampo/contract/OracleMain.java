@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /**
  * {@code ./dev compat oracle [--url URL] [--grpc-port N] [--file NAME]... [--tier N] [--verbose]}:
@@ -11,30 +13,35 @@ import java.util.List;
  * file, and fails if a tier 1 step fails. Deletes every collection on that server.
  */
 public final class OracleMain {
+  @Option(names = "--url")
+  private URI url = URI.create("http://localhost:6333");
+
+  @Option(names = "--grpc-port")
+  private int grpcPort = 6334;
+
+  @Option(names = "--file")
+  private List<String> files = new ArrayList<>();
+
+  @Option(names = "--tier")
+  private int shownTier;
+
+  @Option(names = "--verbose")
+  private boolean isVerbose;
+
   private OracleMain() {}
 
   public static void main(String[] args) throws IOException {
-    var url = URI.create("http://localhost:6333");
-    var files = new ArrayList<String>();
-    int grpcPort = 6334;
-    int shownTier = 0;
-    for (int i = 0; i < args.length; i++) {
-      switch (args[i]) {
-        case "--url" -> url = URI.create(args[++i]);
-        case "--grpc-port" -> grpcPort = Integer.parseInt(args[++i]);
-        case "--file" -> files.add(args[++i]);
-        case "--tier" -> shownTier = Integer.parseInt(args[++i]);
-        case "--verbose" -> shownTier = 2;
-        default -> throw new IllegalArgumentException("unknown argument " + args[i]);
-      }
-    }
+    CommandLine.populateCommand(new OracleMain(), args).run();
+  }
+
+  private void run() throws IOException {
     if (files.isEmpty()) {
       files.addAll(OracleFile.REST);
       files.add(OracleFile.VERSION_1_20);
       files.addAll(OracleFile.GRPC);
     }
     var report = replay(url, grpcPort, files);
-    for (int tier = 1; tier <= shownTier; tier++) {
+    for (int tier = 1; tier <= (isVerbose ? 2 : shownTier); tier++) {
       System.out.print(OracleReport.details(report.failures(tier)));
     }
     System.out.print(report.table());

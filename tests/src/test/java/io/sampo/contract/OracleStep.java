@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 
 /**
  * One recorded request and its response: a line of an oracle file, in the format described in
@@ -64,7 +63,7 @@ public record OracleStep(String file, int line, JsonNode json) {
    * depth.
    */
   public List<String> ignored() {
-    var ignored = new ArrayList<>(texts(json.path("ignore")));
+    var ignored = new ArrayList<>(json.path("ignore").valueStream().map(JsonNode::asText).toList());
     ignored.add("result.created_at"); // added in 1.20, after the recording
     ignored.addAll(
         List.of("result.collections.**.rescoring_strategy", "**.local.history")); // added in 1.21
@@ -135,11 +134,5 @@ public record OracleStep(String file, int line, JsonNode json) {
   public String toString() {
     var what = isGrpc() ? service() + "/" + rpc() : method() + " " + path();
     return "%s:%d %s tier %d %s".formatted(file, line, scenario(), tier(), what);
-  }
-
-  private static List<String> texts(JsonNode list) {
-    return StreamSupport.stream(list.spliterator(), /* parallel= */ false)
-        .map(JsonNode::asText)
-        .toList();
   }
 }

@@ -4,36 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Json;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests optional query features and collection settings over REST and gRPC, with shards on three
  * peers. JSON is written with single quotes.
  */
 @Timeout(300)
-class QueryOptionsClusterTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+class QueryOptionsClusterTest extends ClusterTestBase {
   private static final String COLLECTION = "/collections/c";
   private static final String QUERY = COLLECTION + "/points/query";
-  private static final Duration WAIT = Duration.ofSeconds(60);
 
-  @RegisterExtension final Clusters clusters = new Clusters();
   private LocalCluster cluster;
 
   @BeforeEach
@@ -59,9 +49,7 @@ class QueryOptionsClusterTest {
     ok(
         "PUT",
         COLLECTION + "/points?wait=true",
-        IntStream.rangeClosed(1, 9)
-            .mapToObj(id -> point.replace("#", Integer.toString(id)))
-            .collect(Collectors.joining(",", "{'points':[", "]}")));
+        Json.points(1, 10, id -> point.replace("#", Integer.toString(id))));
     return Stream.of(
         dynamicTest("prefetch scores", this::prefetchScoresMirrorTheRequest),
         dynamicTest("batch errors", this::onlyTheFaultyQueriesOfABatchFail),
@@ -73,21 +61,20 @@ class QueryOptionsClusterTest {
         dynamicTest("snapshots", this::snapshotCallsNeedNotWait));
   }
 
-  private void prefetchScoresMirrorTheRequest() throws IOException {
+  private void prefetchScoresMirrorTheRequest() {
     var request =
         """
         {'prefetch':[{'prefetch':{'limit':2},'query':[0],'limit':1},{'query':[12],'limit':1}],
          'query':{'dbsf':{'weights':%s}},'with_prefetch_scores':true,'with_payload':true}\
         """;
     for (int peer = 0; peer < 2; peer++) {
-      var hits =
-          json(send(peer, "POST", QUERY, request.formatted("[1,4]")).text()).at("/result/points");
+      var hits = cluster.peer(peer).call("POST", QUERY, request.formatted("[1,4]")).path("points");
       assertThat(hits).map(hit -> hit.path("score").asDouble()).containsExactly(2.0, 0.5);
       assertThat(hits)
           .map(hit -> hit.path("prefetch"))
           .containsExactly(
-              quoted("[null,{'score':3.0}]"),
-              quoted("[{'score':1.0,'prefetch':[{'score':null}]},null]"));
+              Json.quoted("[null,{'score':3.0}]"),
+              Json.quoted("[{'score':1.0,'prefetch':[{'score':null}]},null]"));
     }
     assertThat(status("POST", QUERY, request.formatted("[1]"))).isEqualTo(400);
     assertThat(status("POST", QUERY, request.formatted("[1,-1]"))).isEqualTo(400);
@@ -102,10 +89,10 @@ class QueryOptionsClusterTest {
                 """)
             .at("/result/1");
     assertThat(hit.path("score").asDouble()).isEqualTo(2);
-    assertThat(hit.path("prefetch")).isEqualTo(quoted("[{},{'unscored':{}}]"));
+    assertThat(hit.path("prefetch")).isEqualTo(Json.quoted("[{},{'unscored':{}}]"));
   }
 
-  private void onlyTheFaultyQueriesOfABatchFail() throws IOException {
+  private void onlyTheFaultyQueriesOfABatchFail() {
     var batch =
         """
         {'on_error':'%s','searches':[{'query':77},{'query':[1,2]},{'limit':2,'with_payload':true},
@@ -130,7 +117,7 @@ class QueryOptionsClusterTest {
     assertThat(error.at("/point_id/num").asInt()).isEqualTo(77);
   }
 
-  private void theHeaviestDimensionsAreSearched() throws IOException {
+  private void theHeaviestDimensionsAreSearched() {
     var request =
         "{'query':{'indices':[0,3],'values':%s},'using':'%s','params':{'max_sparse_dims':%s}}";
     assertThat(ids(request.formatted("[1,-2]", "t", 1))).containsExactly(3);
@@ -151,7 +138,7 @@ class QueryOptionsClusterTest {
         .containsExactly(1, 2);
   }
 
-  private void indexSettingsAreReportedWithWarnings() throws IOException {
+  private void indexSettingsAreReportedWithWarnings() {
     grpc(
         "Collections",
         "Update",
@@ -176,7 +163,7 @@ class QueryOptionsClusterTest {
         .isEqualTo(501);
   }
 
-  private void readsMustSelectTenants() throws IOException {
+  private void readsMustSelectTenants() {
     grpc(
         "Collections",
         "Update",
@@ -207,7 +194,7 @@ class QueryOptionsClusterTest {
               "{'must':{'key':'other','match':{'value':'u1'}}}",
               "{'must':{'key':'user','match':{'except':['u1']}}}",
               "{'must':{'key':'user','match':{'value':'u1'},'range':{'gte':0}}}")) {
-        assertThat(send(0, "POST", COLLECTION + read, request.formatted(filter)).text())
+        assertThat(cluster.peer(0).post(COLLECTION + read, request.formatted(filter)).text())
             .as("%s %s", read, filter)
             .contains("Tenant filter required");
       }
@@ -240,7 +227,7 @@ class QueryOptionsClusterTest {
     assertThat(generations).hasSize(2);
   }
 
-  private void snapshotCallsNeedNotWait() throws IOException {
+  private void snapshotCallsNeedNotWait() {
     assertThat(grpc("Snapshots", "Create", "'wait':false").fieldNames())
         .toIterable()
         .containsExactly("time");
@@ -252,51 +239,27 @@ class QueryOptionsClusterTest {
   private JsonNode awaitSnapshots(int count) {
     return cluster.await(
         count + " snapshots",
-        WAIT,
-        () ->
-            Optional.of(ok("GET", COLLECTION + "/snapshots", ""))
-                .filter(all -> all.size() == count));
+        () -> ok("GET", COLLECTION + "/snapshots", ""),
+        all -> all.size() == count);
   }
 
   private List<Integer> ids(String query) {
     return ok("POST", QUERY, query).findValues("id").stream().map(JsonNode::asInt).toList();
   }
 
-  private JsonNode grpc(String service, String method, String fields) throws IOException {
+  private JsonNode grpc(String service, String method, String fields) {
     try (var target = new GrpcTarget("127.0.0.1", cluster.peer(0).process().grpcPort())) {
-      var request = quoted("{'collection_name':'c'" + (fields.isEmpty() ? "" : ",") + fields + "}");
+      var request =
+          Json.quoted("{'collection_name':'c'" + (fields.isEmpty() ? "" : ",") + fields + "}");
       return target.call("qdrant." + service, method, request).body();
     }
   }
 
   private JsonNode ok(String method, String path, String body) {
-    var response = send(0, method, path, body);
-    assertThat(response.status()).as(response.text()).isEqualTo(200);
-    return json(response.text()).path("result");
+    return cluster.peer(0).call(method, path, body);
   }
 
   private int status(String method, String path, String body) {
-    return send(0, method, path, body).status();
-  }
-
-  private RawHttpClient.Response send(int peer, String method, String path, String body) {
-    try (var http = new RawHttpClient(cluster.peer(peer).process().url())) {
-      return http.send(
-          method, path, Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static JsonNode quoted(String text) {
-    return json(text.replace('\'', '"'));
-  }
-
-  private static JsonNode json(String text) {
-    try {
-      return JSON.readTree(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return cluster.peer(0).send(method, path, body).status();
   }
 }

@@ -1,8 +1,11 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.sampo.harness.Json;
+import io.sampo.harness.RawHttpClient;
+import io.sampo.harness.Request;
+import io.sampo.harness.Rest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -10,21 +13,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Replays oracle steps over REST. */
 public final class RestTarget implements OracleTarget {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
+  private final Rest server;
   private final RawHttpClient http;
   private final OpenApiValidator described;
   private final List<String> violations = new ArrayList<>();
 
   /** Connects to a server and loads its OpenAPI document. */
-  public RestTarget(URI base) throws IOException {
+  public RestTarget(URI base) {
+    this.server = Rest.at(base);
     this.http = new RawHttpClient(base);
-    this.described =
-        new OpenApiValidator(http.send("GET", "/openapi.json", Optional.empty()).body());
+    this.described = new OpenApiValidator(server.get("/openapi.json").json());
   }
 
   /** Returns the responses that violated the server's OpenAPI document. */
@@ -44,31 +46,22 @@ public final class RestTarget implements OracleTarget {
   }
 
   @Override
-  public void reset() throws IOException {
-    for (var collection : get("/collections").path("collections")) {
-      var name = URLEncoder.encode(collection.path("name").asText(), StandardCharsets.UTF_8);
-      succeed("DELETE", "/collections/" + name.replace("+", "%20"), Optional.empty());
+  public void reset() {
+    for (var name : server.read("/collections").findValuesAsText("name")) {
+      server
+          .delete(
+              "/collections/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
+          .require(200);
     }
-    for (var alias : get("/aliases").path("aliases")) {
-      var delete = Map.of("delete_alias", Map.of("alias_name", alias.path("alias_name").asText()));
-      var body = JSON.writeValueAsString(Map.of("actions", List.of(delete)));
-      succeed("POST", "/collections/aliases", Optional.of(body));
+    for (var alias : server.read("/aliases").findValuesAsText("alias_name")) {
+      var delete = Map.of("delete_alias", Map.of("alias_name", alias));
+      server
+          .send(Request.of("POST", "/collections/aliases", "").members("actions", List.of(delete)))
+          .require(200);
     }
   }
 
-  private JsonNode get(String path) throws IOException {
-    return succeed("GET", path, Optional.empty());
-  }
-
-  private JsonNode succeed(String method, String path, Optional<String> body) throws IOException {
-    var response = http.send(method, path, body);
-    if (response.status() != 200) {
-      throw new IOException("%s %s: %s".formatted(method, path, response.text()));
-    }
-    return JSON.readTree(response.body()).path("result");
-  }
-
-  private static OracleResponse respond(RawHttpClient.Response response) {
+  private static OracleResponse respond(RawHttpClient.Reply response) {
     return new OracleResponse(
         Integer.toString(response.status()), json(response.text()), response.headers());
   }
@@ -76,7 +69,7 @@ public final class RestTarget implements OracleTarget {
   private static JsonNode json(String text) {
     if (text.startsWith("{")) {
       try {
-        return JSON.readTree(text);
+        return Json.MAPPER.readTree(text);
       } catch (IOException e) {
         return TextNode.valueOf(text);
       }

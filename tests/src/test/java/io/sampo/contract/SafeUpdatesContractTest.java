@@ -8,26 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Streams;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.UpdateMode;
 import io.qdrant.client.grpc.Points.UpsertPoints;
-import io.qdrant.client.grpc.PointsGrpc;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Request;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,26 +29,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests conditions and idempotency keys over REST and gRPC. In JSON, ' stands for ". */
 class SafeUpdatesContractTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String KEY = "Idempotency-Key";
   private static final String REQUIRE = "Sampo-Require-Change";
   private static final int CHANGED_FIELD = 1000;
 
   @TempDir private static Path folder;
-  private static SampoProcess server;
+  @AutoClose private static SampoProcess server;
 
   @BeforeAll
   static void start() {
     server = SampoProcess.start(folder);
   }
 
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
-
   @Test
-  void countsChangedPointsOfAllShards() throws IOException {
+  void countsChangedPointsOfAllShards() {
     var collection = Collection.create("counted");
     for (int id = 0; id < 10; id++) {
       assertThat(collection.upsert(200, point(id, "upsert"), REQUIRE, "true").has("changed"))
@@ -75,7 +61,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void listedPointThatDoesNotExistIsNotCounted() throws IOException {
+  void listedPointThatDoesNotExistIsNotCounted() {
     var collection = new Collection("listed");
     collection.call(200, "PUT ", "{'sparse_vectors': {'s': {}}}");
     collection.upsert(200, point(1, "upsert"));
@@ -103,7 +89,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void batchStopsAtAFailedConditionAndIsNotRepeated() throws IOException {
+  void batchStopsAtAFailedConditionAndIsNotRepeated() {
     var collection = Collection.create("batch");
     var batch =
         "{'operations': [{'upsert': %s}, {'upsert': %s}, {'upsert': %s}]}"
@@ -119,7 +105,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void keyBelongsToOneUpdateOfOneCollection() throws IOException {
+  void keyBelongsToOneUpdateOfOneCollection() {
     var one = Collection.create("one");
     var other = Collection.create("other");
     var transfer = "{'points': [{'id': 1, 'vector': {}, 'payload': {%s}}]}";
@@ -135,7 +121,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void keyBelongsToOneWholeBatch() throws IOException {
+  void keyBelongsToOneWholeBatch() {
     var collection = Collection.create("whole");
     var first = "{'upsert': %s}".formatted(point(1, "upsert"));
     var second = "{'upsert': %s}".formatted(point(2, "upsert"));
@@ -153,7 +139,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void limitsDoNotRejectTheRepetitionOfAStoredUpdate() throws IOException {
+  void limitsDoNotRejectTheRepetitionOfAStoredUpdate() {
     var collection = Collection.create("limited");
     var two = "{'points': [{'id': 1, 'vector': {}}, {'id': 2, 'vector': {}}]}";
     var operation = "{'upsert': %s}".formatted(two);
@@ -181,7 +167,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void repeatsAStoredUpdateAfterItsVectorWasDeleted() throws IOException {
+  void repeatsAStoredUpdateAfterItsVectorWasDeleted() {
     var collection = Collection.create("reshaped");
     collection.call(200, "PUT /vectors/v?wait=true", "{'dense': {'size': 1, 'distance': 'Dot'}}");
     var points = "{'points': [{'id': 1, 'vector': {'v': [1]}}]}";
@@ -200,7 +186,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void forksAndRestoredCollectionsKnowNoKeys() throws IOException {
+  void forksAndRestoredCollectionsKnowNoKeys() {
     var source = Collection.create("template");
     source.upsert(200, point(1, "upsert"), KEY, "k");
     source.deleteAll();
@@ -226,7 +212,7 @@ class SafeUpdatesContractTest {
   /** A payload index that the backup lacks makes the restore write its points. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void restoreBringsBackTheKeysOfTheBackup(boolean byWrites) throws IOException {
+  void restoreBringsBackTheKeysOfTheBackup(boolean byWrites) {
     var collection = Collection.create("own-" + byWrites);
     collection.upsert(200, point(1, "upsert"), KEY, "before");
     collection.deleteAll();
@@ -255,7 +241,7 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void deletionThatListsPointsChangesOnlyThoseThatMatchItsFilter() throws IOException {
+  void deletionThatListsPointsChangesOnlyThoseThatMatchItsFilter() {
     var collection = Collection.create("filtered_list");
     collection.upsert(200, point(1, "upsert"));
     var both = "{'points': [1], 'filter': {'must': [{'has_id': [%d]}]}}";
@@ -271,7 +257,7 @@ class SafeUpdatesContractTest {
 
   @Test
   @Tag("long")
-  void repetitionAfterACrashGetsTheFirstOutcome() throws IOException {
+  void repetitionAfterACrashGetsTheFirstOutcome() {
     var collection = Collection.create("crashed");
     collection.upsert(200, point(1, "insert_only"), KEY, "k");
     collection.deleteAll();
@@ -291,47 +277,40 @@ class SafeUpdatesContractTest {
 
   /** Sends requests to one collection. Headers are given as names and values in turn. */
   private record Collection(String name) {
-    static Collection create(String name) throws IOException {
+    static Collection create(String name) {
       var collection = new Collection(name);
       collection.call(200, "PUT ", "{'vectors': {}, 'shard_number': 2}");
       return collection;
     }
 
-    JsonNode call(int status, String route, String body, String... headers) throws IOException {
+    JsonNode call(int status, String route, String body, String... headers) {
       var parts = route.split(" ", 2);
-      var all = toMap(headers);
-      all.put("Content-Type", "application/json");
-      try (var http = new RawHttpClient(server.url())) {
-        var path = "/collections/" + name + parts[1];
-        var response = http.send(parts[0], path, all, Optional.of(body.replace('\'', '"')));
-        assertThat(response.status()).as(response.text()).isEqualTo(status);
-        return JSON.readTree(response.body());
+      var request = Request.of(parts[0], "/collections/" + name + parts[1], body);
+      for (int i = 0; i < headers.length; i += 2) {
+        request = request.header(headers[i], headers[i + 1]);
       }
+      return server.send(request).require(status).json();
     }
 
-    JsonNode upsert(int status, String body, String... headers) throws IOException {
+    JsonNode upsert(int status, String body, String... headers) {
       return call(status, "PUT /points?wait=true", body, headers).path("result");
     }
 
-    void batch(int status, String key, String... operations) throws IOException {
+    void batch(int status, String key, String... operations) {
       var body = "{'operations': [%s]}".formatted(String.join(", ", operations));
       call(status, "POST /points/batch?wait=true", body, KEY, key);
     }
 
-    void deleteAll() throws IOException {
+    void deleteAll() {
       call(200, "POST /points/delete?wait=true", "{'filter': {}}");
     }
 
-    long count() throws IOException {
+    long count() {
       return call(200, "POST /points/count", "{'exact': true}").at("/result/count").asLong();
     }
 
     /** Returns {@code changed}, which is an unknown field in the official client's messages. */
     long insertOverGrpc(int id, String... headers) {
-      var metadata = new Metadata();
-      toMap(headers)
-          .forEach((key, text) ->
-              metadata.put(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER), text));
       var request =
           UpsertPoints.newBuilder()
               .setCollectionName(name)
@@ -343,26 +322,10 @@ class SafeUpdatesContractTest {
                       .setVectors(namedVectors(Map.of()))
                       .putPayload("a", value(0)))
               .build();
-      var channel =
-          Grpc.newChannelBuilderForAddress(
-                  "127.0.0.1", server.grpcPort(), InsecureChannelCredentials.create())
-              .intercept(MetadataUtils.newAttachHeadersInterceptor(metadata))
-              .build();
-      try {
-        var stub = PointsGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
-        var result = stub.upsert(request).getResult();
+      try (var client = GrpcClients.official(server.grpcPort(), GrpcClients.headers(headers))) {
+        var result = GrpcClients.done(client.grpcClient().points().upsert(request)).getResult();
         return result.getUnknownFields().getField(CHANGED_FIELD).getVarintList().getFirst();
-      } finally {
-        channel.shutdownNow();
       }
-    }
-
-    private static Map<String, String> toMap(String... headers) {
-      var map = new HashMap<String, String>();
-      for (int i = 0; i < headers.length; i += 2) {
-        map.put(headers[i], headers[i + 1]);
-      }
-      return map;
     }
   }
 }

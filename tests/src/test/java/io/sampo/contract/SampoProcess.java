@@ -1,6 +1,13 @@
 package io.sampo.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.harness.Program;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import io.sampo.junit.process.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A server of this source tree, or of another build, started through {@code bin/sampo}. */
-public final class SampoProcess extends ServerProcess {
+public final class SampoProcess extends ServerProcess implements Rest {
   /**
    * Restores the optimizing compiler and the warm-up, which the build turns off for the servers of
    * tests. Without that compiler, the vector kernels are about a hundred times slower.
@@ -49,6 +56,11 @@ public final class SampoProcess extends ServerProcess {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns a file of the source tree that the launcher belongs to. */
+  public static Path inTree(String path) {
+    return launcher().orElseThrow().resolve("../..").resolve(path).normalize();
   }
 
   /** Starts a server with the default configuration and waits until it is ready. */
@@ -108,6 +120,17 @@ public final class SampoProcess extends ServerProcess {
     awaitProbe("/readyz", limit);
   }
 
+  @Override
+  public Response send(Request request) {
+    return Rest.at(url()).send(request);
+  }
+
+  /** Waits until the log has a text. */
+  public void awaitOutput(String text) {
+    Waits.untilTrue("the log has " + text, () -> !isAlive() || output().contains(text));
+    assertThat(output()).contains(text);
+  }
+
   /** Stops the server gracefully and returns its exit code. */
   public int stop() {
     running().destroy();
@@ -125,19 +148,9 @@ public final class SampoProcess extends ServerProcess {
     return running().info().totalCpuDuration().orElseThrow();
   }
 
-  /**
-   * A shell that runs the tests in the background ignores SIGINT, and the server would inherit
-   * that, so on Linux the command restores the default handler.
-   */
-  @Override
-  protected List<String> command() {
-    var command = new ArrayList<String>();
-    if (System.getProperty("os.name").equals("Linux")) {
-      command.addAll(List.of("env", "--default-signal=INT"));
-    }
-    command.add(launcher.orElseThrow(() -> new IllegalStateException("no bin/sampo")).toString());
-    command.addAll(arguments);
-    return command;
+  /** Returns a {@code sampo} command of that launcher, which never builds. */
+  public static Program cli(List<String> arguments) {
+    return Program.of(launcher().orElseThrow(), arguments).with("SAMPO_BUILD", "never");
   }
 
   @Override
@@ -151,5 +164,20 @@ public final class SampoProcess extends ServerProcess {
   @Override
   protected boolean inherits(String variable) {
     return true;
+  }
+
+  /**
+   * A shell that runs the tests in the background ignores SIGINT, and the server would inherit
+   * that, so on Linux the command restores the default handler.
+   */
+  @Override
+  protected List<String> command() {
+    var command = new ArrayList<String>();
+    if (System.getProperty("os.name").equals("Linux")) {
+      command.addAll(List.of("env", "--default-signal=INT"));
+    }
+    command.add(launcher.orElseThrow(() -> new IllegalStateException("no bin/sampo")).toString());
+    command.addAll(arguments);
+    return command;
   }
 }

@@ -5,6 +5,7 @@ import static io.qdrant.client.QueryFactory.nearest;
 import static io.qdrant.client.ShardKeyFactory.shardKey;
 import static io.qdrant.client.ShardKeySelectorFactory.shardKeySelector;
 import static io.qdrant.client.VectorsFactory.vectors;
+import static io.sampo.harness.GrpcClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
@@ -14,7 +15,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.qdrant.client.QdrantClient;
-import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.CreateShardKey;
 import io.qdrant.client.grpc.Collections.CreateShardKeyRequest;
@@ -22,9 +22,7 @@ import io.qdrant.client.grpc.Collections.CreateShardKeyResponse;
 import io.qdrant.client.grpc.Collections.DeleteShardKey;
 import io.qdrant.client.grpc.Collections.DeleteShardKeyRequest;
 import io.qdrant.client.grpc.Collections.Distance;
-import io.qdrant.client.grpc.Collections.LocalShardInfo;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
-import io.qdrant.client.grpc.Collections.RemoteShardInfo;
 import io.qdrant.client.grpc.Collections.ReplicaState;
 import io.qdrant.client.grpc.Collections.ShardKey;
 import io.qdrant.client.grpc.Collections.ShardKeyDescription;
@@ -43,18 +41,16 @@ import io.qdrant.client.grpc.Points.ScrollPoints;
 import io.qdrant.client.grpc.Points.ShardKeySelector;
 import io.qdrant.client.grpc.Points.UpdateStatus;
 import io.qdrant.client.grpc.Points.UpsertPoints;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Layout;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -65,18 +61,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests shard keys on a three-process cluster, with the official client connected to each peer. */
 @Timeout(180)
 @Tag("extended")
-class ShardKeyClusterTest {
+class ShardKeyClusterTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NAME = "tenants";
   private static final ShardKey RED = shardKey("red");
   private static final ShardKey SEVEN = shardKey(7);
 
-  @RegisterExtension final Clusters clusters = new Clusters();
   private final List<QdrantClient> clients = new ArrayList<>();
   private final List<Long> peers = new ArrayList<>();
   private LocalCluster cluster;
@@ -85,8 +79,8 @@ class ShardKeyClusterTest {
   void startWithACollectionWithoutShards() {
     cluster = clusters.shared();
     for (var peer : cluster.peers()) {
-      clients.add(client(peer));
-      peers.add(peer.view().orElseThrow().peerId());
+      clients.add(GrpcClients.official(peer.process().grpcPort()));
+      peers.add(peer.id());
     }
     done(
         clients
@@ -181,9 +175,9 @@ class ShardKeyClusterTest {
     upsert(clients.get(1), 40, 5, red());
     deletesAKey();
 
-    lost.start(LIMIT);
+    lost.start();
     cluster.awaitHealth();
-    var back = client(lost);
+    var back = GrpcClients.official(lost.process().grpcPort());
     clients.add(back);
     assertThat(done(back.listShardKeysAsync(NAME)))
         .extracting(ShardKeyDescription::getKey)
@@ -316,11 +310,6 @@ class ShardKeyClusterTest {
         .isEqualTo("empty operation");
   }
 
-  private static QdrantClient client(Peer peer) {
-    return new QdrantClient(
-        QdrantGrpcClient.newBuilder("127.0.0.1", peer.process().grpcPort(), false).build());
-  }
-
   private static ShardKeySelector red() {
     return shardKeySelector(RED);
   }
@@ -400,49 +389,31 @@ class ShardKeyClusterTest {
 
   /** Returns the ids of peers that hold a replica for the shard key. */
   private static Set<Long> holders(QdrantClient client, ShardKey key) {
-    var info = done(client.getCollectionClusterInfoAsync(NAME));
-    var holders = new TreeSet<Long>();
-    info.getLocalShardsList().stream()
-        .filter(shard -> shard.getShardKey().equals(key))
-        .forEach(_ -> holders.add(info.getPeerId()));
-    info.getRemoteShardsList().stream()
-        .filter(shard -> shard.getShardKey().equals(key))
-        .map(RemoteShardInfo::getPeerId)
-        .forEach(holders::add);
-    return holders;
+    return replicas(client, key).peers();
   }
 
   /** Returns the shard ids of the shard key. */
   private static Set<Integer> shards(QdrantClient client, ShardKey key) {
+    return replicas(client, key).byShard().keySet();
+  }
+
+  /** Reads the replicas of a shard key over gRPC. */
+  private static Layout replicas(QdrantClient client, ShardKey key) {
     var info = done(client.getCollectionClusterInfoAsync(NAME));
-    var shards = new TreeSet<Integer>();
-    info.getLocalShardsList().stream()
-        .filter(shard -> shard.getShardKey().equals(key))
-        .map(LocalShardInfo::getShardId)
-        .forEach(shards::add);
-    info.getRemoteShardsList().stream()
-        .filter(shard -> shard.getShardKey().equals(key))
-        .map(RemoteShardInfo::getShardId)
-        .forEach(shards::add);
-    return shards;
+    var local =
+        info.getLocalShardsList().stream()
+            .filter(shard -> shard.getShardKey().equals(key))
+            .map(shard -> new Layout.Replica(shard.getShardId(), "", info.getPeerId(), ""));
+    var remote =
+        info.getRemoteShardsList().stream()
+            .filter(shard -> shard.getShardKey().equals(key))
+            .map(shard -> new Layout.Replica(shard.getShardId(), "", shard.getPeerId(), ""));
+    return new Layout(0, Stream.concat(local, remote).toList(), List.of(), false);
   }
 
   private static String rejection(Runnable call) {
     var failure = catchThrowableOfType(StatusRuntimeException.class, call::run);
     assertThat(failure).as("a refusal").isNotNull();
     return String.valueOf(failure.getStatus().getDescription());
-  }
-
-  private static <A> A done(ListenableFuture<A> future) {
-    try {
-      return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof StatusRuntimeException status) {
-        throw status;
-      }
-      throw new AssertionError(e);
-    } catch (InterruptedException | TimeoutException e) {
-      throw new AssertionError(e);
-    }
   }
 }

@@ -7,19 +7,17 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Status;
 import io.qdrant.client.QdrantClient;
-import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.VectorsFactory;
 import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points;
-import io.sampo.peers.RequestOutcome;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -31,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 class StandbyContractTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration POLL = Duration.ofMillis(50);
   private static final List<Points.PointStruct> POINT =
       List.of(
           Points.PointStruct.newBuilder()
@@ -48,16 +44,15 @@ class StandbyContractTest {
             SampoProcess.start(
                 Files.createDirectory(folder.resolve("standby")),
                 Map.of("QDRANT__REMOTES__EAST__URLS", source.url().toString()));
-        var primary = client(source);
-        var client = client(standby)) {
+        var primary = GrpcClients.official(source.grpcPort());
+        var client = GrpcClients.official(standby.grpcPort())) {
       var vectors =
           Collections.VectorParams.newBuilder().setSize(2).setDistance(Collections.Distance.Dot);
       primary.createCollectionAsync("c", vectors.build()).get();
       primary.upsertAsync("c", POINT).get();
-      send(standby, "PUT", "/standby", "{\"remote\": \"east\"}");
-      while (!send(standby, "GET", "/standby", "").contains("\"following\"")) {
-        Thread.sleep(POLL);
-      }
+      standby.call("PUT", "/standby", "{\"remote\": \"east\"}");
+      Waits.untilTrue(
+          "the standby follows", () -> standby.get("/standby").text().contains("\"following\""));
       var before = client.retrieveAsync("c", List.of(id(1)), true, true, null).get();
 
       changes(client)
@@ -70,7 +65,7 @@ class StandbyContractTest {
       assertThat(client.retrieveAsync("c", List.of(id(1)), true, true, null).get())
           .isEqualTo(before)
           .hasSize(1);
-      send(standby, "POST", "/standby/promote", "{}");
+      standby.call("POST", "/standby/promote", "{}");
       client.deleteAsync("c", List.of(id(1))).get();
       assertThat(client.countAsync("c").get()).isZero();
     }
@@ -120,18 +115,5 @@ class StandbyContractTest {
     changes.put("alias", () -> client.createAliasAsync("a", "c"));
     changes.put("delete collection", () -> client.deleteCollectionAsync("c"));
     return changes;
-  }
-
-  private static QdrantClient client(SampoProcess server) {
-    return new QdrantClient(
-        QdrantGrpcClient.newBuilder("127.0.0.1", server.grpcPort(), false).build());
-  }
-
-  private static String send(SampoProcess server, String method, String path, String body) {
-    var outcome =
-        RequestOutcome.to(
-            server.url(), method, path, Optional.of(body).filter(text -> !text.isEmpty()), TIMEOUT);
-    assertThat(outcome.isOk()).as("%s", outcome).isTrue();
-    return ((RequestOutcome.Responded) outcome).text();
   }
 }

@@ -2,24 +2,20 @@ package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Response;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
-import java.io.IOException;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that every peer enforces a collection's strict mode limits, wherever its shards are placed.
  */
 @Timeout(180)
 @Tag("extended")
-class StrictModeClusterTest {
-  @RegisterExtension final Clusters clusters = new Clusters();
+class StrictModeClusterTest extends ClusterTestBase {
   private LocalCluster cluster;
 
   @BeforeEach
@@ -27,50 +23,42 @@ class StrictModeClusterTest {
     cluster = clusters.shared();
   }
 
-  private RawHttpClient.Response ask(int peer, String method, String path, String body)
-      throws IOException {
-    try (var http = new RawHttpClient(cluster.peer(peer).process().url())) {
-      return http.send(
-          method, path, Map.of(), body.isEmpty() ? Optional.empty() : Optional.of(body));
-    }
-  }
-
-  private RawHttpClient.Response upsert(int peer, int id) throws IOException {
-    return ask(
-        peer,
-        "PUT",
-        "/collections/c/points?wait=true",
-        "{\"points\":[{\"id\":%d,\"vector\":[1,2]}]}".formatted(id));
+  private Response upsert(int peer, int id) {
+    return cluster
+        .peer(peer)
+        .put(
+            "/collections/c/points?wait=true",
+            "{'points':[{'id':%d,'vector':[1,2]}]}".formatted(id));
   }
 
   @Test
-  void limitsHoldAtEveryPeer() throws IOException {
+  void limitsHoldAtEveryPeer() {
 
     var created =
-        ask(
-            0,
-            "PUT",
-            "/collections/c",
-            "{\"vectors\":{\"size\":2,\"distance\":\"Dot\"},\"shard_number\":2,"
-                + "\"strict_mode_config\":{\"enabled\":true,\"max_points_count\":6,"
-                + "\"max_query_limit\":3}}");
+        cluster
+            .peer(0)
+            .put(
+                "/collections/c",
+                "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2,"
+                    + "'strict_mode_config':{'enabled':true,'max_points_count':6,"
+                    + "'max_query_limit':3}}");
     assertThat(created.text()).contains("true");
     for (int id = 0; id < 6; id++) {
       assertThat(upsert(0, id).status()).as(Integer.toString(id)).isEqualTo(200);
     }
     for (int peer = 0; peer < 3; peer++) {
       assertThat(upsert(peer, 7).text()).contains("Max points count limit of 6 reached!");
-      assertThat(ask(peer, "POST", "/collections/c/points/query", "{\"query\":[1,0]}").text())
+      assertThat(cluster.peer(peer).post("/collections/c/points/query", "{'query':[1,0]}").text())
           .contains("Limit exceeded 10 > 3");
     }
     assertRatesCountStoredData();
   }
 
-  private RawHttpClient.Response rated(String method, String path, String body) throws IOException {
-    return ask(1, method, "/collections/rated" + path, body.replace('\'', '"'));
+  private Response rated(String method, String path, String body) {
+    return cluster.peer(1).send(method, "/collections/rated" + path, body);
   }
 
-  private void assertRatesCountStoredData() throws IOException {
+  private void assertRatesCountStoredData() {
     rated(
         "PUT",
         "",

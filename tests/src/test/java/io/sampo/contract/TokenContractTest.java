@@ -6,22 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.ClientInterceptor;
-import io.grpc.Metadata;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Collections.AliasDescription;
-import java.io.IOException;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,10 +36,10 @@ class TokenContractTest {
           {"access": [{"collection": "mine", "access": "r"}, {"collection": "named", "access": "r"}]}
           """);
 
-  private static SampoProcess server;
+  @AutoClose private static SampoProcess server;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException {
+  static void start(@TempDir Path folder) {
     server =
         SampoProcess.start(
             folder,
@@ -73,13 +71,8 @@ class TokenContractTest {
     }
   }
 
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
-
   @Test
-  void strictModeDoesNotApplyToTheValueExistsLookup() throws IOException {
+  void strictModeDoesNotApplyToTheValueExistsLookup() {
     send(
         KEY,
         "PATCH",
@@ -111,7 +104,7 @@ class TokenContractTest {
   }
 
   @Test
-  void telemetryCoversOnlyTheCollectionsOfTheToken() throws IOException {
+  void telemetryCoversOnlyTheCollectionsOfTheToken() {
     var telemetry = get(TOKEN, "/telemetry?details_level=4&per_collection=true");
 
     assertThat(telemetry.fieldNames())
@@ -122,7 +115,7 @@ class TokenContractTest {
   }
 
   @Test
-  void issuesCoverOnlyTheCollectionsOfTheToken() throws IOException {
+  void issuesCoverOnlyTheCollectionsOfTheToken() {
     assertThat(get(KEY, "/issues").findValuesAsText("related_collection")).hasSize(2);
     assertThat(get(TOKEN, "/issues").findValuesAsText("related_collection"))
         .containsExactly("mine");
@@ -144,7 +137,7 @@ class TokenContractTest {
           recommend/groups | {'limit': 1, 'group_size': 1, 'group_by': 'n', 'with_lookup': 'other'}
           discover/batch | {'searches': [{'limit': 1}, {'limit': 1, %s}]}
           """)
-  void forbidsALookupEvenInAnInvalidQuery(String path, String template) throws IOException {
+  void forbidsALookupEvenInAnInvalidQuery(String path, String template) {
     var route = "POST /collections/mine/points/" + path;
     var body = template.replace("%s", "'lookup_from': {'collection': 'other'}");
 
@@ -153,7 +146,7 @@ class TokenContractTest {
   }
 
   @Test
-  void forbidsALookupEvenInAnInvalidGrpcQuery() throws IOException {
+  void forbidsALookupEvenInAnInvalidGrpcQuery() {
     var lookup = "'limit': 1, 'lookup_from': {'collection_name': 'other'}";
     var groups =
         "'limit': 1, 'group_size': 1, 'group_by': 'n', 'with_lookup': {'collection': 'other'}";
@@ -184,7 +177,7 @@ class TokenContractTest {
 
   @Test
   @Timeout(60)
-  void auditsRestRequestsButNoScrapes() throws IOException {
+  void auditsRestRequestsButNoScrapes() {
     for (var scrape : List.of("GET /metrics", "GET /telemetry", "GET /cluster/telemetry")) {
       status(KEY, "rest", scrape, "");
       status(TOKEN, "rest", scrape, "");
@@ -211,26 +204,17 @@ class TokenContractTest {
 
   @Test
   @Timeout(60)
-  void auditsGrpcCalls() throws IOException {
+  void auditsGrpcCalls() {
     try (var full = grpc(KEY, "grpc");
         var scoped = grpc(TOKEN, "grpc")) {
       call(
           full, "Delete", "'points': {'filter': {'must': [{'has_id': {'has_id': [{'num': 7}]}}]}}");
       call(scoped, "Query", "'lookup_from': {'collection_name': 'other'}");
     }
-    assertThatThrownBy(
-            () -> {
-              var channel =
-                  NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
-                      .usePlaintext()
-                      .intercept(headers("wrong", "grpc"))
-                      .build();
-              try (var client =
-                  new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
-                client.listCollectionsAsync().get();
-              }
-            })
-        .hasMessageContaining("UNAUTHENTICATED");
+    try (var client = GrpcClients.official(server.grpcPort(), headers("wrong", "grpc"))) {
+      assertThatThrownBy(() -> client.listCollectionsAsync().get())
+          .hasMessageContaining("UNAUTHENTICATED");
+    }
 
     assertThat(awaitAudit("grpc", 3))
         .containsExactly(
@@ -240,7 +224,7 @@ class TokenContractTest {
   }
 
   @Test
-  void recoversAShardFromTheNameOfItsSnapshot() throws IOException {
+  void recoversAShardFromTheNameOfItsSnapshot() {
     var snapshots = "/collections/mine/shards/0/snapshots";
     var snapshot = send(KEY, "POST", snapshots, "");
     var body =
@@ -260,12 +244,13 @@ class TokenContractTest {
   }
 
   /** Returns the main fields of the audit entries with this tracing id, oldest first. */
-  private static List<String> awaitAudit(String tracingId, int count) throws IOException {
+  private static List<String> awaitAudit(String tracingId, int count) {
     var query = "{'filters': {'remote': '127.0.0.1', 'tracing_id': '" + tracingId + "'}}";
-    JsonNode entries;
-    do {
-      entries = send(KEY, "POST", "/audit/logs", query).path("entries");
-    } while (entries.size() < count && !Thread.currentThread().isInterrupted());
+    var entries =
+        Waits.until(
+            "the requests are audited",
+            () -> send(KEY, "POST", "/audit/logs", query).path("entries"),
+            all -> Waits.unless(all.size() >= count, all));
     return entries
         .valueStream()
         .map(entry ->
@@ -277,14 +262,10 @@ class TokenContractTest {
         .reversed();
   }
 
-  private static int status(String key, String tracingId, String route, String body)
-      throws IOException {
+  private static int status(String key, String tracingId, String route, String body) {
     var parts = route.split(" ", 2);
-    try (var http = new RawHttpClient(server.url())) {
-      var headers =
-          Map.of("api-key", key, "x-request-id", tracingId, "Content-Type", "application/json");
-      return http.send(parts[0], parts[1], headers, Optional.of(body.replace('\'', '"'))).status();
-    }
+    var client = server.with(Rest.KEY_HEADER, key).with("x-request-id", tracingId);
+    return client.send(parts[0], parts[1], body).status();
   }
 
   private static GrpcTarget grpc(String key, String tracingId) {
@@ -292,34 +273,23 @@ class TokenContractTest {
   }
 
   private static ClientInterceptor headers(String key, String tracingId) {
-    var headers = new Metadata();
-    headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
-    headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), tracingId);
-    return MetadataUtils.newAttachHeadersInterceptor(headers);
+    return GrpcClients.headers(Rest.KEY_HEADER, key, "traceparent", tracingId);
   }
 
-  private static String call(GrpcTarget target, String method, String fields) throws IOException {
+  private static String call(GrpcTarget target, String method, String fields) {
     var message = "{'collection_name': 'mine', " + fields + "}";
-    return target
-        .call("qdrant.Points", method, new ObjectMapper().readTree(message.replace('\'', '"')))
-        .status();
+    return target.call("qdrant.Points", method, Json.quoted(message)).status();
   }
 
   private static String token(String claims) {
     return JWT.create().withPayload(claims.replace('\'', '"')).sign(Algorithm.HMAC256(KEY));
   }
 
-  private static JsonNode get(String key, String path) throws IOException {
+  private static JsonNode get(String key, String path) {
     return send(key, "GET", path, "");
   }
 
-  private static JsonNode send(String key, String method, String path, String body)
-      throws IOException {
-    try (var http = new RawHttpClient(server.url())) {
-      var headers = Map.of("api-key", key, "Content-Type", "application/json");
-      var response = http.send(method, path, headers, Optional.of(body.replace('\'', '"')));
-      assertThat(response.status()).as(response.text()).isEqualTo(200);
-      return new ObjectMapper().readTree(response.body()).path("result");
-    }
+  private static JsonNode send(String key, String method, String path, String body) {
+    return server.with(Rest.KEY_HEADER, key).call(method, path, body);
   }
 }

@@ -3,27 +3,19 @@ package io.sampo.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
-import io.qdrant.client.QdrantClient;
-import io.qdrant.client.QdrantGrpcClient;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
+import io.sampo.harness.Rest;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.apache.commons.io.function.Uncheck;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(600)
 class TracingClusterTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String CLIENT_SPAN = "00f067aa0ba902b7";
   private static final String SECRET = "do-not-export";
 
@@ -74,7 +64,7 @@ class TracingClusterTest {
             .redirectOutput(folder.resolve("collector.log").toFile())
             .start();
     cluster = LocalCluster.direct(folder, 2);
-    cluster.awaitTrue("the collector", TIMEOUT, () -> isListening(port));
+    cluster.awaitTrue("the collector", () -> isListening(port));
     cluster.peer(0).set("tracing.endpoint", "http://127.0.0.1:" + port);
     cluster.peer(0).set("tracing.sample_ratio", "0");
     cluster.start();
@@ -99,30 +89,26 @@ class TracingClusterTest {
     return "00-" + trace + "-" + CLIENT_SPAN + "-" + flags;
   }
 
-  private static int send(String method, String path, String traceparent, String body)
-      throws IOException {
-    var headers =
-        Map.of("Content-Type", "application/json", "traceparent", traceparent, "api-key", SECRET);
-    try (var http = new RawHttpClient(cluster.peer(0).process().url())) {
-      return http.send(method, path, headers, Optional.of(body.replace('\'', '"'))).status();
-    }
+  private static int send(String method, String path, String traceparent, String body) {
+    return cluster
+        .peer(0)
+        .with("traceparent", traceparent)
+        .with(Rest.KEY_HEADER, SECRET)
+        .send(method, path, body)
+        .status();
   }
 
   private static String exported() {
-    try {
-      var text = Files.readString(folder.resolve("spans.json"));
-      return text.substring(0, text.lastIndexOf('\n') + 1);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var text = Uncheck.get(() -> Files.readString(folder.resolve("spans.json")));
+    return text.substring(0, text.lastIndexOf('\n') + 1);
   }
 
   /** Waits for a trace, and checks that it is one tree below the client's span. */
   private static List<Span> await(String trace) throws IOException {
-    cluster.awaitTrue("trace " + trace, TIMEOUT, () -> exported().contains(trace));
+    cluster.awaitTrue("trace " + trace, () -> exported().contains(trace));
     var spans = new ArrayList<Span>();
     for (var line : exported().lines().toList()) {
-      for (var resource : JSON.readTree(line).path("resourceSpans")) {
+      for (var resource : Json.parse(line).path("resourceSpans")) {
         var peer = attribute(resource.path("resource"), "service.instance.id");
         resource.findValues("spans").stream()
             .flatMap(JsonNode::valueStream)
@@ -160,10 +146,10 @@ class TracingClusterTest {
     var write = "1".repeat(32);
     var read = "2".repeat(32);
     var points =
-        IntStream.range(0, 20)
-            .mapToObj(id ->
-                "{'id':%d,'vector':[1,%d],'payload':{'%3$s':'%3$s'}}".formatted(id, id, SECRET))
-            .collect(Collectors.joining(",", "{'points':[", "]}"));
+        Json.points(
+            0,
+            20,
+            id -> "{'id':%d,'vector':[1,%d],'payload':{'%3$s':'%3$s'}}".formatted(id, id, SECRET));
     var query =
         "{'query':[1,1],'with_payload':true,'filter':{'must':{'key':'%1$s','match':{'value':'%1$s'}}}}"
             .formatted(SECRET);
@@ -189,15 +175,9 @@ class TracingClusterTest {
   @Test
   void continuesAGrpcCall() throws Exception {
     var trace = "3".repeat(32);
-    var headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), traceparent(trace, "01"));
-    var channel =
-        ManagedChannelBuilder.forAddress("127.0.0.1", cluster.peer(0).process().grpcPort())
-            .usePlaintext()
-            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-            .build();
-    try (var client = new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
+    var header = GrpcClients.headers("traceparent", traceparent(trace, "01"));
+
+    try (var client = GrpcClients.official(cluster.peer(0).process().grpcPort(), header)) {
       assertThat(client.countAsync("c").get()).isNotNegative();
     }
 

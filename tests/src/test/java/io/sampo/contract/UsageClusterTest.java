@@ -3,42 +3,28 @@ package io.sampo.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.QueryFactory;
 import io.qdrant.client.grpc.Points.QueryPoints;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Json;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that peers report request usage and their own utilization, wherever the shards are placed.
  */
 @Timeout(180)
 @Tag("extended")
-class UsageClusterTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+class UsageClusterTest extends ClusterTestBase {
   private static final String POINTS = "/collections/c/points";
   private static final int COUNT = 600;
   private static final int VECTOR_BYTES = COUNT * 2 * Float.BYTES;
 
-  @RegisterExtension final Clusters clusters = new Clusters();
-
-  private static JsonNode ask(Peer peer, String method, String path, String body)
-      throws IOException {
-    try (var http = new RawHttpClient(peer.process().url())) {
-      return JSON.readTree(
-          http.send(method, path, Optional.of(body).filter(text -> !text.isEmpty())).text());
-    }
+  private static JsonNode ask(Peer peer, String method, String path, String body) {
+    return peer.send(method, path, body).json();
   }
 
   @Test
@@ -51,10 +37,7 @@ class UsageClusterTest {
         {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 3, "replication_factor": 1}
         """;
     assertThat(ask(reporting, "PUT", "/collections/c", collection).has("usage")).isFalse();
-    var points =
-        IntStream.range(0, COUNT)
-            .mapToObj("{\"id\":%d,\"vector\":[1,2]}"::formatted)
-            .collect(Collectors.joining(",", "{\"points\":[", "]}"));
+    var points = Json.points(0, COUNT, "{\"id\":%d,\"vector\":[1,2]}"::formatted);
     var query = "{\"query\":[1,0]}";
 
     var written = ask(reporting, "PUT", POINTS + "?wait=true", points);
@@ -75,13 +58,8 @@ class UsageClusterTest {
     var peers =
         cluster.await(
             "quotas of all peers",
-            Duration.ofSeconds(60),
-            () ->
-                Optional.of(
-                        ((RequestOutcome.Responded) reporting.get("/quotas"))
-                            .result()
-                            .path("peers"))
-                    .filter(all -> all.size() == 3));
+            () -> reporting.read("/quotas").path("peers"),
+            all -> all.size() == 3);
     assertThat(peers)
         .allMatch(peer -> peer.has("disk_usage_percent") && !peer.path("exceeded").asBoolean(true));
   }

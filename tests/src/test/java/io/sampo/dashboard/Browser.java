@@ -3,6 +3,7 @@ package io.sampo.dashboard;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Violation;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,7 +144,7 @@ final class Browser implements AutoCloseable {
       try {
         step.run();
         return;
-      } catch (AssertionError | WebDriverException e) {
+      } catch (AssertionError | Violation | WebDriverException e) {
         // Chromium reports an element of a reloaded page as an unknown error, not as a stale one.
         if (System.nanoTime() > deadline) {
           throw new AssertionError("Timed out on this page:\n" + page().text(), e);

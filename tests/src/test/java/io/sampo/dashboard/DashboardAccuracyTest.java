@@ -6,16 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Json;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,15 +47,13 @@ class DashboardAccuracyTest {
   @TempDir private static Path folder;
   @AutoClose private static Browser browser;
   @AutoClose private static LocalCluster cluster;
-  @AutoClose private static HttpClient http;
   private static SampoProcess server;
 
   @BeforeAll
   static void start() {
     browser = new Browser(folder);
-    http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     cluster = LocalCluster.direct(folder, 1);
-    cluster.peer(0).set("service.api_key", KEY);
+    cluster.peer(0).requireKey(KEY);
     cluster.peer(0).set("service.jwt_rbac", "true");
     cluster.peer(0).addJavaOption("-Duser.timezone=America/New_York");
     cluster.peer(0).launch();
@@ -124,7 +117,7 @@ class DashboardAccuracyTest {
 
     browser.dialog().click("Save").shows(CONFLICT);
 
-    assertThat(payloadOf("edited")).isEqualTo(json("{'price': 1, 'theirs': true}"));
+    assertThat(payloadOf("edited")).isEqualTo(Json.quoted("{'price': 1, 'theirs': true}"));
   }
 
   @ParameterizedTest
@@ -148,7 +141,7 @@ class DashboardAccuracyTest {
 
     browser.dialog().click("Save").shows(CONFLICT);
 
-    assertThat(payloadOf("raced")).isEqualTo(json(theirs));
+    assertThat(payloadOf("raced")).isEqualTo(Json.quoted(theirs));
   }
 
   @Test
@@ -159,7 +152,7 @@ class DashboardAccuracyTest {
 
     browser.confirm("Save");
 
-    assertThat(payloadOf("merged")).isEqualTo(json("{'cost': 1, 'theirs': 1}"));
+    assertThat(payloadOf("merged")).isEqualTo(Json.quoted("{'cost': 1, 'theirs': 1}"));
   }
 
   /** Each key holds a value of another type than its index has, or one that filters treat apart. */
@@ -200,7 +193,7 @@ class DashboardAccuracyTest {
 
     browser.confirm("Save");
 
-    assertThat(payloadOf("typed")).isEqualTo(json("{'a b': 1}"));
+    assertThat(payloadOf("typed")).isEqualTo(Json.quoted("{'a b': 1}"));
   }
 
   @Test
@@ -214,7 +207,7 @@ class DashboardAccuracyTest {
 
     browser.confirm("Save");
 
-    assertThat(payloadOf("strict")).isEqualTo(json("{'price': null}"));
+    assertThat(payloadOf("strict")).isEqualTo(Json.quoted("{'price': null}"));
   }
 
   @Test
@@ -332,7 +325,7 @@ class DashboardAccuracyTest {
     browser.region("Backups").shows(backup).click("Restore");
     browser.confirm("Restore");
 
-    assertThat(payloadOf("lost")).isEqualTo(json("{'price': 1}"));
+    assertThat(payloadOf("lost")).isEqualTo(Json.quoted("{'price': 1}"));
     assertThat(payloadOf("kept").has("later")).isTrue();
     send("DELETE", "/backups/" + backup, "");
   }
@@ -346,7 +339,7 @@ class DashboardAccuracyTest {
 
     browser.confirm("Restore");
 
-    assertThat(payloadOf("shop-copy")).isEqualTo(json("{'price': 1}"));
+    assertThat(payloadOf("shop-copy")).isEqualTo(Json.quoted("{'price': 1}"));
     send("DELETE", "/backups/" + backup, "");
   }
 
@@ -362,7 +355,7 @@ class DashboardAccuracyTest {
     deleted.click("Restore");
     browser.confirm("Restore");
     assertThat(List.of(payloadOf("undone"), payloadOf("a%20copy")))
-        .containsOnly(json("{'price': 1}"));
+        .containsOnly(Json.quoted("{'price': 1}"));
 
     send("DELETE", "/collections/a%20copy", "");
     deleted.shows("a copy").click("Purge");
@@ -388,7 +381,7 @@ class DashboardAccuracyTest {
     browser.dialog().shows("shard key \"acme\" of “keyed”");
     browser.confirm("Restore");
 
-    assertThat(payloadOf("keyed")).isEqualTo(json("{'a': 1}"));
+    assertThat(payloadOf("keyed")).isEqualTo(Json.quoted("{'a': 1}"));
   }
 
   @Test
@@ -408,7 +401,7 @@ class DashboardAccuracyTest {
     browser.dialog().fill("collection", "back").click("Continue").shows("This creates “back”");
     browser.confirm("Restore");
 
-    assertThat(payloadOf("back")).isEqualTo(json("{'price': 1}"));
+    assertThat(payloadOf("back")).isEqualTo(Json.quoted("{'price': 1}"));
   }
 
   @ParameterizedTest
@@ -534,9 +527,10 @@ class DashboardAccuracyTest {
     send(
         "PUT",
         "/collections/" + collection + "/points?wait=true",
-        IntStream.rangeClosed(1, points)
-            .mapToObj("{'id': %1$d, 'vector': [%1$d, 0], 'payload': {'price': %1$d}}"::formatted)
-            .collect(joining(",", "{'points': [", "]}")));
+        Json.points(
+            1,
+            points + 1,
+            "{'id': %1$d, 'vector': [%1$d, 0], 'payload': {'price': %1$d}}"::formatted));
   }
 
   private static void setPayload(String collection, int id, String payload) {
@@ -557,23 +551,8 @@ class DashboardAccuracyTest {
     return send("GET", "/collections/" + collection + "/points/1", "").path("payload");
   }
 
-  private static JsonNode json(String text) {
-    try {
-      return new ObjectMapper().readTree(text.replace('\'', '"'));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** Sends JSON that is written with single quotes, and returns the result. */
   private static JsonNode send(String method, String path, String body) {
-    var request =
-        HttpRequest.newBuilder(server.url().resolve(path))
-            .headers("api-key", KEY, "content-type", "application/json")
-            .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
-            .timeout(Browser.TIMEOUT);
-    var response = http.sendAsync(request.build(), BodyHandlers.ofString()).join();
-    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    return json(response.body().replace("'", "\\u0027")).path("result");
+    return cluster.peer(0).call(method, path, body);
   }
 }

@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -40,9 +38,9 @@ class DashboardClusterTest {
   static void start() {
     browser = new Browser(folder);
     cluster = LocalCluster.direct(folder, 3);
-    cluster.peers().forEach(peer -> peer.set("service.slow_query_secs", "0.000001"));
+    cluster.set("service.slow_query_secs", "0.000001");
     cluster.peers().forEach(Peer::launch);
-    cluster.awaitAgreement(Browser.STARTUP_TIMEOUT);
+    cluster.awaitAgreement();
     create("items", 1, 3);
   }
 
@@ -73,9 +71,9 @@ class DashboardClusterTest {
     browser.dialog().shows("“books”");
     browser.press(Keys.ENTER); // The focus starts on Cancel.
     page.click("Delete collection");
-    assertThat(LocalCluster.lists(cluster.peer(0), "books")).isTrue();
+    assertThat(cluster.peer(0).lists("books")).isTrue();
     browser.confirm("Delete collection");
-    assertThat(LocalCluster.lists(cluster.peer(0), "books")).isFalse();
+    assertThat(cluster.peer(0).lists("books")).isFalse();
   }
 
   @Test
@@ -293,7 +291,7 @@ class DashboardClusterTest {
   @Test
   void aSlowRequestShowsItsSteps() {
     var peer = cluster.peer(1);
-    peer.call("POST", "/collections/items/points/count", "{}", Browser.TIMEOUT);
+    peer.call("POST", "/collections/items/points/count", "{}");
     browser.open(peer.process().url(), "health");
     browser.region("Slow requests").shows("items", "count").click("Details");
     browser.region("Steps").shows("request", "shard · 0");
@@ -382,7 +380,7 @@ class DashboardClusterTest {
     var activity = browser.region("Transfers and resharding");
     activity.shows("Resharding items", "Adding shard 1", "step 4 of 4").lacks(" left");
 
-    cluster.peer(2).start(Browser.STARTUP_TIMEOUT);
+    cluster.peer(2).start();
     peer.shows("Heap").lacks("Down");
     browser.region(replica("items", 2, "Active")).shows("0");
     browser.region("Shard 1 of items on " + name(2) + ": Active").shows("1");
@@ -419,15 +417,11 @@ class DashboardClusterTest {
     var page = browser.page().shows("This peer has left the cluster").lacks("Down", "Peers up");
     browser.region("Remaining peers").shows(name(0)).lacks(name(1));
     page.click("Health").shows("This peer has left the cluster");
-    var issues = leaving.call("GET", "/issues", "", Browser.TIMEOUT);
+    var issues = leaving.read("/issues");
     assertThat(issues.findValuesAsText("cause")).containsExactly("PEER_REMOVED");
     assertThat(issues.toString()).contains(name(0));
     browser.await(() ->
-        assertThat(
-                leaving
-                    .call("GET", "/cluster/events", "", Browser.TIMEOUT)
-                    .at("/events/0/message")
-                    .asText())
+        assertThat(leaving.read("/cluster/events").at("/events/0/message").asText())
             .endsWith("left the cluster"));
     assertThat(cluster.peers()).noneMatch(peer -> peer.logs("InterruptedException"));
   }
@@ -489,9 +483,6 @@ class DashboardClusterTest {
 
   /** Sends JSON that is written with single quotes, and returns the result. */
   private static JsonNode send(String method, String path, String json) {
-    var body = Optional.of(json.replace('\'', '"')).filter(text -> !text.isEmpty());
-    var outcome = cluster.peer(0).send(method, path, body, Browser.TIMEOUT);
-    assertThat(outcome).matches(RequestOutcome::isOk);
-    return ((RequestOutcome.Responded) outcome).result();
+    return cluster.peer(0).call(method, path, json);
   }
 }

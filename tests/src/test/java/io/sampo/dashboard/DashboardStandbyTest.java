@@ -3,12 +3,10 @@ package io.sampo.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.contract.SampoProcess;
-import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,10 +22,10 @@ class DashboardStandbyTest {
             SampoProcess.start(
                 Files.createDirectory(folder.resolve("standby")),
                 Map.of("QDRANT__REMOTES__EAST__URLS", source.url().toString()))) {
-      put(source, "/collections/items", "{\"vectors\": {}}");
-      put(source, "/collections/both", "{\"vectors\": {}}");
-      put(standby, "/collections/both", "{\"vectors\": {}}");
-      put(standby, "/standby", "{\"remote\": \"east\"}");
+      source.call("PUT", "/collections/items", "{'vectors': {}}");
+      source.call("PUT", "/collections/both", "{'vectors': {}}");
+      standby.call("PUT", "/collections/both", "{'vectors': {}}");
+      standby.call("PUT", "/standby", "{'remote': 'east'}");
 
       browser.open(standby.url(), "cluster");
       browser.page().shows("Standby of east", "following", "--export DIR --overwrite");
@@ -41,12 +39,5 @@ class DashboardStandbyTest {
 
       assertThat(browser.errors()).isEmpty();
     }
-  }
-
-  private static void put(SampoProcess server, String path, String body) {
-    assertThat(
-            RequestOutcome.to(server.url(), "PUT", path, Optional.of(body), Browser.STARTUP_TIMEOUT)
-                .isOk())
-        .isTrue();
   }
 }

@@ -3,14 +3,11 @@ package io.sampo.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.contract.MockModelServer;
-import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import java.io.IOException;
+import io.sampo.harness.Json;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -32,7 +29,7 @@ class DashboardTextSearchTest {
   @AutoClose private static SampoProcess server;
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() {
     browser = new Browser(folder);
     models = new MockModelServer();
     server =
@@ -52,7 +49,7 @@ class DashboardTextSearchTest {
   }
 
   @Test
-  void wordsRankAndOtherTermsFilter() throws IOException {
+  void wordsRankAndOtherTermsFilter() {
     var page = open("words", "{" + BM25 + "}");
 
     page.fill("search", "red foxes unicorn" + Keys.ENTER).shows("Score").lacks("Rank by");
@@ -68,7 +65,7 @@ class DashboardTextSearchTest {
   }
 
   @Test
-  void aModelsVectorMakesTheSearchHybrid() throws IOException {
+  void aModelsVectorMakesTheSearchHybrid() {
     var page = open("hybrid", "{" + BM25 + ", 'dense': {'model': 'mock/m'}}");
 
     page.fill("search", "hen bbb id>0" + Keys.ENTER);
@@ -81,7 +78,7 @@ class DashboardTextSearchTest {
   }
 
   @Test
-  void anEditedTextIsFoundOnlyByItsNewWords() throws IOException {
+  void anEditedTextIsFoundOnlyByItsNewWords() {
     var page =
         open(
             "edited",
@@ -102,11 +99,9 @@ class DashboardTextSearchTest {
     lists(0);
     page.fill("search", "wild kebab" + Keys.ENTER);
     lists(3, 0);
-    try (var http = new RawHttpClient(server.url(), Browser.TIMEOUT)) {
-      assertThat(http.send("GET", "/collections/edited/points/1", Optional.empty()).text())
-          .contains("\"vector\"")
-          .doesNotContain("bm25");
-    }
+    assertThat(server.get("/collections/edited/points/1").text())
+        .contains("\"vector\"")
+        .doesNotContain("bm25");
   }
 
   private static void edit(int id, String payload) {
@@ -116,7 +111,7 @@ class DashboardTextSearchTest {
   }
 
   @Test
-  void aFailingModelIsReportedAndCanBeBypassed() throws IOException {
+  void aFailingModelIsReportedAndCanBeBypassed() {
     var page = open("failing", "{" + BM25 + ", 'dense': {'model': 'mock/status-503'}}");
 
     page.fill("search", "hen" + Keys.ENTER).shows("responded with status 503").click("bm25");
@@ -124,7 +119,7 @@ class DashboardTextSearchTest {
   }
 
   @Test
-  void wordsFilterIfTheMetadataIsUnusable() throws IOException {
+  void wordsFilterIfTheMetadataIsUnusable() {
     var page = open("unusable", "{'gone': {'model': 'qdrant/bm25'}, 'dense': 7}");
 
     page.fill("search", "red hen" + Keys.ENTER);
@@ -139,7 +134,7 @@ class DashboardTextSearchTest {
     browser.await(() -> assertThat(browser.evaluate(cards)).isEqualTo(expected));
   }
 
-  private static Browser.Region open(String collection, String vectors) throws IOException {
+  private static Browser.Region open(String collection, String vectors) {
     put(
         collection,
         """
@@ -150,22 +145,20 @@ class DashboardTextSearchTest {
             .formatted(vectors));
     put(
         collection + "/points?wait=true",
-        IntStream.range(0, TEXTS.size())
-            .mapToObj(id ->
+        Json.points(
+            0,
+            TEXTS.size(),
+            id ->
                 """
                 {'id': %1$d, 'payload': {'id': %1$d, 'the text': '%2$s'}, 'vector': {
                   'bm25': {'text': '%2$s', 'model': 'qdrant/bm25'}, 'dense': {'text': '%2$s', 'model': 'mock/m'}}}\
                 """
-                    .formatted(id, TEXTS.get(id)))
-            .collect(Collectors.joining(",", "{'points': [", "]}")));
+                    .formatted(id, TEXTS.get(id))));
     browser.open(server.url(), "points?collection=" + collection);
     return browser.page().shows("4 points in " + collection, "Point 3");
   }
 
-  private static void put(String path, String json) throws IOException {
-    try (var http = new RawHttpClient(server.url(), Browser.TIMEOUT)) {
-      var response = http.send("PUT", "/collections/" + path, Optional.of(json.replace('\'', '"')));
-      assertThat(response.status()).as(response.text()).isEqualTo(200);
-    }
+  private static void put(String path, String json) {
+    server.call("PUT", "/collections/" + path, json);
   }
 }

@@ -3,16 +3,10 @@ package io.sampo.dashboard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.sampo.harness.Website;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,38 +38,22 @@ class ForeignPageTest {
   private static ChromeDriver driver;
 
   @AutoClose private static SampoProcess server;
-  @AutoClose private static RawHttpClient client;
-  private static HttpServer site;
+  @AutoClose private static Website site;
 
   @BeforeAll
-  static void start() throws IOException {
-    site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    site.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write("<html></html>".getBytes(UTF_8));
-          }
-        });
-    site.start();
+  static void start() {
+    site = Website.of(200, "<html></html>".getBytes(UTF_8));
     driver = Chromium.start(folder);
     driver.manage().timeouts().scriptTimeout(Browser.TIMEOUT);
     server =
         SampoProcess.launched(
             folder, Map.of("QDRANT__SERVICE__KEYLESS_ORIGINS", page(LISTED_HOST)));
     server.awaitReady(Browser.STARTUP_TIMEOUT);
-    client = new RawHttpClient(server.url());
-    client.send("PUT", NOTES, Optional.of("{\"vectors\": {}}"));
-  }
-
-  @AfterAll
-  static void stopTheSite() {
-    site.stop(0);
+    server.put(NOTES, "{\"vectors\": {}}");
   }
 
   private static String page(String host) {
-    return "http://" + host + ":" + site.getAddress().getPort();
+    return "http://" + host + ":" + site.port();
   }
 
   private static String node(String host) {
@@ -83,35 +61,34 @@ class ForeignPageTest {
   }
 
   @Test
-  void foreignPageNeitherReadsNorDeletes() throws IOException {
+  void foreignPageNeitherReadsNorDeletes() {
     assertAccess(page(Chromium.REMOTE_HOST), node("127.0.0.1"), false);
     assertAccess(page(Chromium.REMOTE_HOST), node(LISTED_HOST), false);
   }
 
   @Test
-  void pageWhoseNameNowResolvesToTheNodeNeitherReadsNorDeletes() throws IOException {
+  void pageWhoseNameNowResolvesToTheNodeNeitherReadsNorDeletes() {
     var rebound = node(Chromium.REMOTE_HOST);
     assertAccess(rebound + "/healthz", rebound, false);
   }
 
   @Test
-  void localListedAndOwnPagesReadAndDelete() throws IOException {
+  void localListedAndOwnPagesReadAndDelete() {
     assertAccess(page("localhost"), node("127.0.0.1"), true);
     assertAccess(page(LISTED_HOST), node("localhost"), true);
     assertAccess(node("127.0.0.1") + "/dashboard/", node("127.0.0.1"), true);
     assertAccess(node(LISTED_HOST) + "/dashboard/", node(LISTED_HOST), true);
   }
 
-  private static void assertAccess(String page, String node, boolean isAllowed) throws IOException {
+  private static void assertAccess(String page, String node, boolean isAllowed) {
     var point = "{\"points\": [{\"id\": 1, \"vector\": {}, \"payload\": {\"a\": \"diary\"}}]}";
-    assertThat(client.send("PUT", NOTES + "/points?wait=true", Optional.of(point)).status())
-        .isEqualTo(200);
+    assertThat(server.put(NOTES + "/points?wait=true", point).status()).isEqualTo(200);
 
     driver.get(page);
     var text = String.valueOf(driver.executeAsyncScript(READ_AND_DELETE, node + NOTES));
 
     assertThat(text.contains("diary")).as("%s has read %s", page, text).isEqualTo(isAllowed);
-    assertThat(client.send("GET", NOTES + "/points/1", Optional.empty()).status())
+    assertThat(server.get(NOTES + "/points/1").status())
         .as("the point after %s", page)
         .isEqualTo(isAllowed ? 404 : 200);
   }

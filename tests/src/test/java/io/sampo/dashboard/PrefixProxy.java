@@ -1,17 +1,14 @@
 package io.sampo.dashboard;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.sampo.harness.Website;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
-import java.util.concurrent.Executors;
 
 /** A reverse proxy that serves a node below a path prefix, and nothing outside it. */
 final class PrefixProxy implements AutoCloseable {
@@ -19,22 +16,23 @@ final class PrefixProxy implements AutoCloseable {
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final HttpServer server;
+  private final Website server;
 
-  PrefixProxy(URI node) throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(PREFIX, exchange -> forward(exchange, node));
-    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.start();
+  PrefixProxy(URI node) {
+    server = new Website(exchange -> forward(exchange, node));
   }
 
   /** Returns the node's address under a name for loopback. */
   URI url(String host) {
-    return URI.create("http://" + host + ":" + server.getAddress().getPort() + PREFIX);
+    return URI.create("http://" + host + ":" + server.port() + PREFIX);
   }
 
   private void forward(HttpExchange exchange, URI node) throws IOException {
-    try (exchange) {
+    if (!exchange.getRequestURI().getPath().startsWith(PREFIX)) {
+      exchange.sendResponseHeaders(404, -1);
+      return;
+    }
+    try {
       var target = exchange.getRequestURI().toString().substring(PREFIX.length());
       var body = BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes());
       var request =
@@ -61,7 +59,7 @@ final class PrefixProxy implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    server.close();
     client.shutdownNow();
   }
 }

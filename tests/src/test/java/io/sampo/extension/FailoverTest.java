@@ -32,7 +32,7 @@ class FailoverTest {
         next,
         "PUT",
         "/collections/birds/points?wait=true&timeout=100",
-        "{\"points\": [{\"id\": 7, \"vector\": [1, 2]}]}");
+        "{'points': [{'id': 7, 'vector': [1, 2]}]}");
     old.resume();
 
     assertThat(next).isNotEqualTo(old);

@@ -53,7 +53,7 @@ class ResetTest {
     call(node, "POST", "/collections/birds/shards/0/snapshots", "");
     call(node, "POST", "/snapshots", "");
     call(node, "POST", "/backups", "");
-    call(node, "PUT", "/backups/schedules/daily", "{\"interval_sec\": 86400}");
+    call(node, "PUT", "/backups/schedules/daily", "{'interval_sec': 86400}");
 
     sampo.reset();
 
@@ -75,7 +75,7 @@ class ResetTest {
           sampo.peer(0),
           "PUT",
           "/collections/birds/snapshots/recover?wait=false",
-          "{\"location\": \"http://%s:%d/birds.snapshot\"}"
+          "{'location': 'http://%s:%d/birds.snapshot'}"
               .formatted(ServerProcess.HOST, source.getLocalPort()));
       try (var download = source.accept()) {
         download.setSoTimeout(SOCKET_LIMIT_MILLIS);
@@ -113,7 +113,7 @@ class ResetTest {
         node,
         "PATCH",
         "/collections/birds",
-        "{\"metadata\": {\"sampo_changes\": {\"retain_sec\": 3600}}}");
+        "{'metadata': {'sampo_changes': {'retain_sec': 3600}}}");
     assertThat(ServerProcess.poll(Duration.ofMinutes(2), () -> !get(node, "/archives").isEmpty()))
         .isTrue();
 

@@ -1,9 +1,7 @@
 package io.sampo.extreme;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.Json;
 
 /**
  * The server's OpenAPI description. Where a schema allows more than the server accepts, as for
@@ -11,15 +9,10 @@ import java.io.UncheckedIOException;
  */
 final class ApiSchemas {
   private final JsonNode description;
-  private final JsonNode stricter;
+  private final JsonNode stricter = Json.resource("/extreme/schemas.json");
 
   ApiSchemas(JsonNode description) {
     this.description = description;
-    try (var in = ApiSchemas.class.getResourceAsStream("/extreme/schemas.json")) {
-      this.stricter = new ObjectMapper().readTree(in);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   JsonNode paths() {

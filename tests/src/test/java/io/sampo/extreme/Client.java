@@ -1,22 +1,17 @@
 package io.sampo.extreme;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.sampo.contract.ReflectedServices;
 import io.sampo.contract.SampoProcess;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,9 +32,7 @@ final class Client implements AutoCloseable {
   /** Twice the server's default timeout for a search. */
   private static final int RESPONSE_TIMEOUT_SECONDS = 120;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Metadata.Key<String> RETRY_AFTER =
-      Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> RETRY_AFTER = GrpcClients.key("retry-after");
 
   private final URI url;
   private final HttpClient http =
@@ -48,12 +41,7 @@ final class Client implements AutoCloseable {
 
   Client(SampoProcess server) {
     url = server.url();
-    channel =
-        NettyChannelBuilder.forAddress(url.getHost(), server.grpcPort())
-            .usePlaintext()
-            .directExecutor()
-            .maxInboundMessageSize(Integer.MAX_VALUE)
-            .build();
+    channel = GrpcClients.channel(server.grpcPort());
   }
 
   URI url() {
@@ -84,15 +72,7 @@ final class Client implements AutoCloseable {
     if (!outcome.succeeded()) {
       throw new IllegalStateException(outcome + " for " + request.describe());
     }
-    return json(outcome).path("result");
-  }
-
-  static JsonNode json(Outcome fetched) {
-    try {
-      return JSON.readTree(fetched.text());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Json.parse(outcome.text()).path("result");
   }
 
   private Outcome exchange(Request.Rest request, boolean retainsBody) {
@@ -119,13 +99,8 @@ final class Client implements AutoCloseable {
   }
 
   private Outcome call(Request.Grpc request) {
-    var method =
-        MethodDescriptor.newBuilder(new Bytes(), new Bytes())
-            .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName(request.method)
-            .build();
     try {
-      var call = channel.newCall(method, CallOptions.DEFAULT);
+      var call = channel.newCall(GrpcClients.rawMethod(request.method), CallOptions.DEFAULT);
       await(ClientCalls.futureUnaryCall(call, request.message));
       return Outcome.ofGrpc(Status.OK, false);
     } catch (ExecutionException | TimeoutException e) {
@@ -155,18 +130,5 @@ final class Client implements AutoCloseable {
   public void close() {
     http.shutdownNow();
     channel.shutdownNow();
-  }
-
-  /** Sends serialized messages and ignores the content of responses. */
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-    @Override
-    public InputStream stream(byte[] message) {
-      return new ByteArrayInputStream(message);
-    }
-
-    @Override
-    public byte[] parse(InputStream response) {
-      return new byte[0];
-    }
   }
 }

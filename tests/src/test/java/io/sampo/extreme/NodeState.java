@@ -2,17 +2,13 @@ package io.sampo.extreme;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.Duration;
+import io.sampo.harness.Patience;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** Reads what a node stores and whether it is idle. */
 final class NodeState {
-  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final String REQUEST_MEMORY = "sampo_memory_budget_used_bytes{use=\"request\"}";
 
   private final Client client;
@@ -27,14 +23,14 @@ final class NodeState {
 
   /** Waits until all acknowledged writes are applied; false if that times out. */
   boolean awaitWritesApplied() {
-    return await(() ->
+    return Patience.LONG.allows(() ->
         collections().stream()
             .allMatch(name -> info(name).at("/update_queue/length").asLong() == 0));
   }
 
   /** Waits until no request holds a part of the memory budget; false if that times out. */
   boolean awaitRequestMemoryReleased() {
-    return await(() -> requestMemoryBytes() == 0);
+    return Patience.LONG.allows(() -> requestMemoryBytes() == 0);
   }
 
   long requestMemoryBytes() {
@@ -64,16 +60,5 @@ final class NodeState {
 
   private JsonNode info(String collection) {
     return client.require("GET", Target.path(collection), null);
-  }
-
-  private static boolean await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + IDLE_TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    return true;
   }
 }

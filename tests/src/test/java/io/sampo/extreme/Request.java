@@ -1,6 +1,5 @@
 package io.sampo.extreme;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -8,8 +7,8 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** A request that is ready to be sent. */
@@ -32,11 +31,7 @@ sealed interface Request {
     Rest(String method, String target, @Nullable Object body) {
       this.method = method;
       this.target = target;
-      try {
-        this.body = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-      } catch (JsonProcessingException e) {
-        throw new UncheckedIOException(e);
-      }
+      this.body = body == null ? new byte[0] : Uncheck.get(() -> JSON.writeValueAsBytes(body));
     }
 
     @Override

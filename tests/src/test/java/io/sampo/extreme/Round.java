@@ -2,6 +2,7 @@ package io.sampo.extreme;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class Round {
 
   private Workload prepare(Client client, long fixtureSeed) {
     var description = client.fetch(new Request.Rest("GET", "/openapi.json", null));
-    var schemas = new ApiSchemas(Client.json(description));
+    var schemas = new ApiSchemas(Json.parse(description.text()));
     var fixtures = new Fixtures(fixtureSeed);
     fixtures.create(client, schemas);
     ledger.create(client);

@@ -1,6 +1,6 @@
 package io.sampo.extreme;
 
-import java.time.Duration;
+import io.sampo.harness.Waits;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,7 +34,7 @@ final class Sender {
   private Outcome record(Request request, Supplier<Outcome> exchange) {
     long start = System.nanoTime();
     var outcome = exchange.get();
-    var duration = Duration.ofNanos(System.nanoTime() - start);
+    var duration = Waits.since(start);
     if (outcome.kind() == Outcome.Kind.FAILED && isServerGone()) {
       inFlightAtExit.add(request);
     } else {

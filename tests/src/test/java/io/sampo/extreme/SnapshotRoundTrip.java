@@ -1,5 +1,6 @@
 package io.sampo.extreme;
 
+import io.sampo.harness.Json;
 import java.net.URI;
 import java.util.Map;
 
@@ -12,7 +13,7 @@ final class SnapshotRoundTrip {
     if (!created.succeeded()) {
       return;
     }
-    var name = Client.json(created).at("/result/name").asText();
+    var name = Json.parse(created.text()).at("/result/name").asText();
     var snapshot = source.path() + "/snapshots/" + Target.encode(name);
     var location = Map.of("location", node + snapshot);
     sender.send(new Request.Rest("DELETE", destination.path(), null));

@@ -2,72 +2,56 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.fault.RecordedWrite.Kind;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the points end up as the responses to concurrent, failed and retried writes said. */
 @Tag("long")
 @Timeout(600)
-class AcknowledgedWriteClusterTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+class AcknowledgedWriteClusterTest extends ClusterTestBase {
   private static final int LEADER_CHANGES = 4;
   private static final String DEFAULT = "{}";
-  private static final String LINEARIZABLE = "{\"sampo_consistency\": \"linearizable\"}";
+  private static final String LINEARIZABLE = "{'sampo_consistency': 'linearizable'}";
   private static final Set<Long> POINTS =
       LongStream.rangeClosed(1, 12).boxed().collect(Collectors.toUnmodifiableSet());
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void concurrentEditsOfNestedKeysAreAllKept() {
     var cluster = clusters.shared();
     for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
       write(collection, cluster.peer(0), new PointWrite(Kind.UPSERT, POINTS, 1, 0));
-
       for (long point : POINTS) {
-        var path =
-            "/collections/%s/points/payload?wait=true&ordering=%s"
-                .formatted(collection.name(), ordering(point));
-        Function<Peer, PointRequest> edit =
-            peer ->
-                new PointRequest(
-                    "POST",
-                    path,
-                    Map.of(),
-                    "{\"payload\": {\"f%d\": 1}, \"key\": \"nested\", \"points\": [%d]}"
-                        .formatted(peer.number(), point));
-        assertThat(race(cluster, edit)).containsExactly(200, 200, 200);
+        var path = collection.path() + "/points/payload?wait=true&ordering=" + ordering(point);
+        var body = "{'payload': {'f%d': 1}, 'key': 'nested', 'points': [%d]}";
+        assertThat(
+                race(
+                    cluster,
+                    peer -> Request.of("POST", path, body.formatted(peer.number(), point))))
+            .containsExactly(200, 200, 200);
       }
 
       collection.awaitEqual();
       for (long point : POINTS) {
-        assertThat(
-                result(collection.retrieve(cluster.peer(0), point))
-                    .at("/0/payload/nested")
-                    .fieldNames())
-            .toIterable()
-            .containsExactlyInAnyOrder("f0", "f1", "f2");
+        var nested = collection.retrieve(cluster.peer(0), point).result().at("/0/payload/nested");
+        assertThat(Json.names(nested)).containsExactlyInAnyOrder("f0", "f1", "f2");
       }
     }
   }
@@ -104,16 +88,15 @@ class AcknowledgedWriteClusterTest {
   @Test
   void claimsHaveOneWinnerWhileTheLeadersReplicaIsDroppedAndAdded() {
     var cluster = clusters.shared();
-    var leader = highest(cluster);
-    var other = otherThan(cluster, List.of(leader));
     for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
+      var leader = collection.firstLeader();
+      var other = cluster.others(leader).getFirst();
       var changes =
           CompletableFuture.runAsync(
               () -> {
                 for (int i = 0; i < LEADER_CHANGES; i++) {
-                  result(ShardCommands.drop(collection, other, leader));
-                  result(
-                      ShardCommands.transfer(collection, other, "replicate_shard", other, leader));
+                  collection.dropReplica(other, leader).require(200);
+                  collection.transfer(other, "replicate_shard", other, leader).require(200);
                   collection.awaitActive();
                 }
               },
@@ -136,13 +119,13 @@ class AcknowledgedWriteClusterTest {
   @Test
   void strongClaimsHaveOneWinnerInAPartition() {
     var cluster = clusters.sharedCuttable();
-    var leader = highest(cluster);
     for (var collection : bothConsistencies(cluster, 1, 3, 1)) {
+      var leader = collection.firstLeader();
       sendUntilOk(cluster, leader, claim(collection, leader, 0, "strong")); // elects it
       cluster.network().isolate(leader.number());
       write(
           collection,
-          otherThan(cluster, List.of(leader)),
+          cluster.others(leader).getFirst(),
           new PointWrite(Kind.DELETE, Set.of(0L), 0, 0));
 
       // The isolated leader rejects its first writes anyway, until it has given up on the others.
@@ -183,8 +166,8 @@ class AcknowledgedWriteClusterTest {
   void aFailedDeleteDoesNotRunWhenItsLeaderResumes() {
     var cluster = clusters.shared();
     for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
-      var leader = highest(cluster);
-      var client = otherThan(cluster, List.of(leader));
+      var leader = collection.firstLeader();
+      var client = cluster.others(leader).getFirst();
       var options = "wait=true&ordering=medium";
       var upsert = new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), options);
       var delete = new PointWrite(Kind.DELETE_IF, POINTS, 0, 1).request(collection.name(), options);
@@ -207,7 +190,7 @@ class AcknowledgedWriteClusterTest {
     var cluster = clusters.sharedCuttable();
     for (var collection : bothConsistencies(cluster, 1, 2, 1)) {
       var holders = collection.holders();
-      var entry = otherThan(cluster, holders);
+      var entry = cluster.others(holders.getFirst(), holders.getLast()).getFirst();
       write(collection, entry, new PointWrite(Kind.DELETE, POINTS, 0, 0)); // opens the connections
       var upsert =
           new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), "wait=true");
@@ -215,10 +198,9 @@ class AcknowledgedWriteClusterTest {
       // The leader runs the write, but its response is so late that the entry peer tries the other.
       holders.forEach(holder ->
           cluster.network().delay(holder.number(), entry.number(), Duration.ofSeconds(3)));
-      var pending = inBackground(() -> upsert.send(entry.process().url(), LIMIT));
+      var pending = Waits.start(() -> entry.send(upsert));
       cluster.awaitTrue(
           "upserted points",
-          LIMIT,
           () -> !read(collection, holders.getFirst()).isEmpty() || pending.isDone());
       write(collection, holders.getFirst(), new PointWrite(Kind.DELETE, POINTS, 0, 0));
       pending.join();
@@ -233,7 +215,7 @@ class AcknowledgedWriteClusterTest {
   void anIdempotencyKeySurvivesTheKillOfItsLeader() {
     var cluster = clusters.shared();
     var collections = bothConsistencies(cluster, 3, 3, 1);
-    var leader = highest(cluster);
+    var leader = collections.getFirst().firstLeader();
     var requests = collections.stream().map(one -> writeWithKeysThenDelete(one, leader)).toList();
 
     leader.kill();
@@ -249,15 +231,14 @@ class AcknowledgedWriteClusterTest {
     var cluster = clusters.shared();
     for (var collection : bothConsistencies(cluster, 1, 1, 1)) {
       var source = collection.holders().getFirst();
-      var target = otherThan(cluster, List.of(source));
+      var target = cluster.others(source).getFirst();
       var requests = writeWithKeysThenDelete(collection, source);
 
-      result(ShardCommands.transfer(collection, source, "move_shard", source, target));
-      cluster.awaitTrue("moved shard", LIMIT, () -> collection.holders().equals(List.of(target)));
+      collection.transfer(source, "move_shard", source, target).require(200);
+      cluster.awaitTrue("moved shard", () -> collection.holders().equals(List.of(target)));
       collection.awaitActive();
 
-      assertRepetitionHasNoEffect(
-          collection, otherThan(cluster, List.of(source, target)), requests);
+      assertRepetitionHasNoEffect(collection, cluster.others(source, target).getFirst(), requests);
     }
   }
 
@@ -268,17 +249,9 @@ class AcknowledgedWriteClusterTest {
       var requests = writeWithKeysThenDelete(collection, cluster.peer(0));
 
       for (int shards : List.of(3, 1)) {
-        var command = "{\"start_resharding\": {\"shard_number\": %d}}".formatted(shards);
-        result(
-            cluster
-                .peer(0)
-                .send(
-                    "POST",
-                    "/collections/" + collection.name() + "/cluster",
-                    Optional.of(command),
-                    LIMIT));
-        new ReplicatedCollection(cluster, collection.name(), shards, collection.copies())
-            .awaitActive();
+        var target = "{'shard_number': %d}".formatted(shards);
+        collection.command(cluster.peer(0), "start_resharding", target).require(200);
+        collection.with(shards, collection.copies()).awaitActive();
 
         assertRepetitionHasNoEffect(collection, cluster.peer(1), requests);
       }
@@ -288,7 +261,7 @@ class AcknowledgedWriteClusterTest {
   @Test
   void tooFewInSyncReplicasRejectAWriteWithoutEffect() {
     var cluster = clusters.shared();
-    var collection = ReplicatedCollection.create(cluster, 1, 2, 1, "{\"sampo_min_in_sync\": 2}");
+    var collection = ReplicatedCollection.create(cluster, 1, 2, 1, "{'sampo_min_in_sync': 2}");
     var survivor = collection.holders().getFirst();
     var victim = collection.holders().getLast();
     var probe =
@@ -299,19 +272,18 @@ class AcknowledgedWriteClusterTest {
       // Until a peer notices the kill, a write through it fails only after it may have been logged.
       cluster.awaitTrue(
           "a rejection by " + peer,
-          LIMIT,
           () -> {
-            var response = probe.send(peer.process().url(), LIMIT);
+            var response = peer.send(probe);
             assertThat(response.isOk()).isFalse();
             return response.toString().contains("has fewer than sampo_min_in_sync");
           });
       for (var options : List.of("wait=true", "wait=false")) {
         var upsert = new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), options);
-        assertThat(status(upsert.send(peer.process().url(), LIMIT))).isEqualTo(503);
+        assertThat(peer.send(upsert).status()).isEqualTo(503);
       }
     }
 
-    victim.start(LIMIT);
+    victim.start();
     awaitRecovery(collection);
     sendUntilOk(cluster, survivor, probe);
     assertThat(read(collection, survivor)).isEmpty();
@@ -331,11 +303,11 @@ class AcknowledgedWriteClusterTest {
       cluster.network().isolate(isolated.number());
       write(
           collection,
-          otherThan(cluster, List.of(isolated)),
+          cluster.others(isolated).getFirst(),
           new PointWrite(Kind.UPSERT, Set.of(1L), value, 0));
 
-      assertThat(status(isolated.get(readPath))).isGreaterThanOrEqualTo(500);
-      assertThat(status(stray.send(isolated.process().url(), LIMIT))).isGreaterThanOrEqualTo(500);
+      assertThat(isolated.get(readPath).status()).isGreaterThanOrEqualTo(500);
+      assertThat(isolated.send(stray).status()).isGreaterThanOrEqualTo(500);
 
       cluster.network().heal();
       awaitRecovery(collection);
@@ -352,7 +324,7 @@ class AcknowledgedWriteClusterTest {
   }
 
   /** Returns a request that inserts the point with the peer's number plus one, or gets 409. */
-  private static PointRequest claim(
+  private static Request claim(
       ReplicatedCollection collection, Peer peer, long point, String ordering) {
     return new PointWrite(Kind.INSERT, Set.of(point), peer.number() + 1, 0)
         .request(collection.name(), "wait=true&timeout=2&ordering=" + ordering)
@@ -376,17 +348,11 @@ class AcknowledgedWriteClusterTest {
     }
   }
 
-  /** Returns the peer that leads the ordered writes of a new shard, if it has a replica. */
-  private static Peer highest(LocalCluster cluster) {
-    return Collections.max(cluster.peers(), Comparator.comparingLong(ShardCommands::id));
-  }
-
   /**
    * Returns requests that succeeded. If they ran again, the upsert would revive the points and the
    * claim would get 409.
    */
-  private static List<PointRequest> writeWithKeysThenDelete(
-      ReplicatedCollection collection, Peer peer) {
+  private static List<Request> writeWithKeysThenDelete(ReplicatedCollection collection, Peer peer) {
     var requests =
         List.of(
             new PointWrite(Kind.UPSERT, POINTS, 1, 0)
@@ -402,7 +368,7 @@ class AcknowledgedWriteClusterTest {
   }
 
   private static void assertRepetitionHasNoEffect(
-      ReplicatedCollection collection, Peer peer, List<PointRequest> requests) {
+      ReplicatedCollection collection, Peer peer, List<Request> requests) {
     for (var request : requests) {
       sendUntilOk(collection.cluster(), peer, request);
       assertThat(read(collection, peer))
@@ -414,16 +380,12 @@ class AcknowledgedWriteClusterTest {
   /**
    * Sends a request to each peer at the same time, and returns the statuses in the peers' order.
    */
-  private static List<Integer> race(LocalCluster cluster, Function<Peer, PointRequest> request) {
+  private static List<Integer> race(LocalCluster cluster, Function<Peer, Request> request) {
     var responses =
         cluster.peers().stream()
-            .map(peer -> inBackground(() -> request.apply(peer).send(peer.process().url(), LIMIT)))
+            .map(peer -> Waits.start(() -> peer.send(request.apply(peer))))
             .toList();
-    return responses.stream().map(response -> status(response.join())).toList();
-  }
-
-  private static <T> CompletableFuture<T> inBackground(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
+    return responses.stream().map(response -> response.join().requireArrival().status()).toList();
   }
 
   private static void write(ReplicatedCollection collection, Peer peer, PointWrite write) {
@@ -431,44 +393,21 @@ class AcknowledgedWriteClusterTest {
   }
 
   /** Repeats a request after a server error, as clients do. */
-  private static void sendUntilOk(LocalCluster cluster, Peer peer, PointRequest request) {
-    result(
-        cluster.await(
+  private static void sendUntilOk(LocalCluster cluster, Peer peer, Request request) {
+    cluster
+        .await(
             "response to " + request,
-            LIMIT,
-            () ->
-                Optional.of(request.send(peer.process().url(), LIMIT))
-                    .filter(response -> status(response) < 500)));
+            () -> peer.send(request).requireArrival(),
+            response -> response.status() < 500)
+        .require(200);
   }
 
   private static Map<Long, ExpectedPoint> read(ReplicatedCollection collection, Peer peer) {
-    return collection
-        .cluster()
-        .await(
-            "points",
-            LIMIT,
-            () -> PointReads.of(peer.process().url(), collection.name(), POINTS, LIMIT));
+    return collection.awaitPoints(peer, POINTS);
   }
 
   private static void awaitRecovery(ReplicatedCollection collection) {
-    collection.cluster().awaitAgreement(LIMIT);
-    collection.awaitActive();
-    collection.awaitEqual();
-  }
-
-  private static Peer otherThan(LocalCluster cluster, List<Peer> peers) {
-    return cluster.peers().stream().filter(peer -> !peers.contains(peer)).findFirst().orElseThrow();
-  }
-
-  private static int status(RequestOutcome outcome) {
-    if (outcome instanceof RequestOutcome.Responded given) {
-      return given.status();
-    }
-    throw new AssertionError("no response: " + outcome);
-  }
-
-  private static JsonNode result(RequestOutcome outcome) {
-    assertThat(status(outcome)).as("%s", outcome).isEqualTo(200);
-    return ((RequestOutcome.Responded) outcome).result();
+    collection.cluster().awaitAgreement();
+    collection.awaitRecovery();
   }
 }

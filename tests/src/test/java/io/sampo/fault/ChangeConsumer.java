@@ -1,31 +1,29 @@
 package io.sampo.fault;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A reader of the change stream, which keeps a copy of the collection and asks any peer. */
-final class ChangeConsumer implements AutoCloseable {
+final class ChangeConsumer {
   private static final Duration LIMIT = Duration.ofSeconds(8);
-  private static final int MAX_PAUSE_MILLIS = 200;
+  private static final Duration MAX_PAUSE = Duration.ofMillis(200);
   private static final int MAX_PAGE = 60;
 
   private final ReplicatedCollection collection;
   private final List<Peer> peers;
-  private final Random random;
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::work, "consumer");
+  private final Dice dice;
   private final Map<Long, ExpectedPoint> copy = new TreeMap<>();
 
   /** The states that it has received of each point since its last gap, in order. */
@@ -41,48 +39,34 @@ final class ChangeConsumer implements AutoCloseable {
   private ChangeConsumer(ReplicatedCollection collection, List<Peer> peers, long seed) {
     this.collection = collection;
     this.peers = List.copyOf(peers);
-    this.random = new Random(seed * 104_729L);
+    this.dice = new Dice(seed * 104_729L);
   }
 
   /** Returns a consumer that has its first cursor. It reads on once it is started or checked. */
   static ChangeConsumer subscribe(ReplicatedCollection collection, List<Peer> peers, long seed) {
     var consumer = new ChangeConsumer(collection, peers, seed);
-    collection.cluster().awaitTrue("a cursor", HistoryRound.HANG_LIMIT, consumer::read);
+    collection.cluster().awaitTrue("a cursor", consumer::read);
     return consumer;
   }
 
-  void start() {
-    thread.start();
-  }
-
-  private void work() {
-    try {
-      do {
-        var _ = read();
-      } while (!over.await(random.nextInt(MAX_PAUSE_MILLIS), TimeUnit.MILLISECONDS));
-    } catch (AssertionError | RuntimeException e) {
-      violations.add(ConsistencyViolation.of(Kind.NOT_WELL, "the consumer failed: " + e));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+  void start(Workers workers) {
+    workers.repeat(_ -> {
+      read();
+      return dice.upTo(MAX_PAUSE);
+    });
   }
 
   /** Reads a page, and returns true if that was the last. After a gap it starts again. */
   private boolean read() {
-    var peer = peers.get(random.nextInt(peers.size()));
-    var body =
-        "{%s, \"limit\": %d}"
-            .formatted(
-                cursor.map("\"cursor\": \"%s\""::formatted).orElse("\"start\": \"scan\""),
-                random.nextInt(1, MAX_PAGE));
+    var peer = dice.pick(peers);
+    var from = cursor.map("'cursor': '%s'"::formatted).orElse("'start': 'scan'");
+    var body = "{%s, 'limit': %d}".formatted(from, dice.between(1, MAX_PAGE));
     long begin = System.nanoTime();
-    var outcome =
-        peer.send(
-            "POST", "/collections/" + collection.name() + "/changes", Optional.of(body), LIMIT);
-    if (!(outcome instanceof RequestOutcome.Responded response && response.isOk())) {
-      lastError = outcome.toString();
-      if (outcome instanceof RequestOutcome.Responded(int status, var text) && status == 410) {
-        gaps.add(text);
+    var response = peer.within(LIMIT).post(collection.path() + "/changes", body);
+    if (!response.isOk()) {
+      lastError = response.toString();
+      if (response.status() == 410) {
+        gaps.add(response.text());
         cursor = Optional.empty();
         copy.clear();
         beforeGaps.addAll(received.values());
@@ -111,9 +95,7 @@ final class ChangeConsumer implements AutoCloseable {
    * @param mayLoseHistory whether a WAL has lost changes that no archive has, which permits a gap
    */
   List<ConsistencyViolation> check(History history, boolean mayLoseHistory) {
-    try {
-      collection.cluster().awaitTrue("an equal copy", HistoryRound.HANG_LIMIT, this::isEqual);
-    } catch (AssertionError _) {
+    if (!Patience.alert(Waits.LIMIT).allows(this::isEqual)) {
       violations.add(
           ConsistencyViolation.of(
               Kind.UNEQUAL,
@@ -154,7 +136,7 @@ final class ChangeConsumer implements AutoCloseable {
   }
 
   private Optional<Map<Long, ExpectedPoint>> scroll() {
-    return PointReads.scrolled(peers.getFirst().process().url(), collection.name(), LIMIT);
+    return collection.scroll(peers.getFirst());
   }
 
   private Stream<List<RecordedRead>> sequences() {
@@ -177,15 +159,5 @@ final class ChangeConsumer implements AutoCloseable {
 
   int countGaps() {
     return gaps.size();
-  }
-
-  @Override
-  public void close() {
-    over.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

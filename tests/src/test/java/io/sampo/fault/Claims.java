@@ -1,19 +1,20 @@
 package io.sampo.fault;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -21,7 +22,7 @@ import java.util.stream.LongStream;
  * Clients on all peers that compete for jobs by compare-and-set, in a collection without settings.
  * Each claim also sets a key of its own, so that a loser's effect shows whatever its timestamp.
  */
-final class Claims implements AutoCloseable {
+final class Claims {
   private static final int JOBS = 3_000;
   private static final int CLIENTS_PER_PEER = 2;
 
@@ -33,49 +34,36 @@ final class Claims implements AutoCloseable {
 
   private final LocalCluster cluster;
   private final ReplicatedCollection jobs;
-  private final Random random;
   private final Queue<Claim> claims = new ConcurrentLinkedQueue<>();
-  private final List<Thread> clients = new ArrayList<>();
-  private final CountDownLatch over = new CountDownLatch(1);
 
-  /** A claim and its HTTP status, which is 0 without a response. */
+  /** A claim and its HTTP status, as in {@link Response}. */
   record Claim(long job, long number, int status, int peer) {
     Map<String, Long> payload() {
       return Map.of("n", number, "by" + number, number);
     }
   }
 
-  Claims(LocalCluster cluster, long seed) {
+  Claims(LocalCluster cluster, int copies) {
     this.cluster = cluster;
-    this.random = new Random(seed);
-    jobs = ReplicatedCollection.createUnset(cluster);
+    jobs = ReplicatedCollection.createUnset(cluster, copies);
     var ids = LongStream.range(0, JOBS).boxed().collect(Collectors.toSet());
     var offer =
         new PointWrite(RecordedWrite.Kind.UPSERT, ids, 0, 0).request(jobs.name(), "wait=true");
-    cluster.awaitTrue(
-        "jobs",
-        HistoryRound.HANG_LIMIT,
-        () -> offer.send(cluster.peer(0).process().url(), LIMIT).isOk());
+    cluster.awaitOk("jobs", () -> cluster.peer(0).send(offer));
   }
 
-  void start() {
+  void start(Workers workers, Dice seeds) {
     long startNanos = System.nanoTime();
     for (var peer : cluster.peers()) {
       for (int i = 0; i < CLIENTS_PER_PEER; i++) {
-        clients.add(Thread.ofPlatform().start(() -> compete(peer, startNanos)));
+        var dice = seeds.fork();
+        workers.repeat(
+            PERIOD,
+            _ -> {
+              long job = (Waits.since(startNanos).dividedBy(PERIOD) + dice.below(OPEN)) % JOBS;
+              claims.add(claim(peer, job, dice.between(1, Integer.MAX_VALUE - 1)));
+            });
       }
-    }
-  }
-
-  private void compete(Peer peer, long startNanos) {
-    try {
-      while (!over.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
-        long job =
-            ((System.nanoTime() - startNanos) / PERIOD.toNanos() + random.nextInt(OPEN)) % JOBS;
-        claims.add(claim(peer, job, random.nextLong(1, Integer.MAX_VALUE)));
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -87,12 +75,8 @@ final class Claims implements AutoCloseable {
         """
             .formatted(job, number);
     var path = "/collections/%s/points/payload?wait=true&timeout=2".formatted(jobs.name());
-    var outcome =
-        new PointRequest("POST", path, Map.of(), body)
-            .requiringChange()
-            .send(peer.process().url(), LIMIT);
-    int status = outcome instanceof RequestOutcome.Responded given ? given.status() : 0;
-    return new Claim(job, number, status, peer.number());
+    var response = peer.within(LIMIT).send(Request.of("POST", path, body).requiringChange());
+    return new Claim(job, number, response.status(), peer.number());
   }
 
   int won() {
@@ -101,13 +85,8 @@ final class Claims implements AutoCloseable {
 
   /** Compares the claims with the settled jobs, and deletes those. */
   List<ConsistencyViolation> check() {
-    jobs.awaitActive();
-    jobs.awaitEqual();
-    var found =
-        cluster.await(
-            "the jobs",
-            HistoryRound.HANG_LIMIT,
-            () -> PointReads.scrolled(cluster.peer(0).process().url(), jobs.name(), LIMIT));
+    jobs.awaitRecovery();
+    var found = cluster.await("the jobs", () -> jobs.scroll(cluster.peer(0)));
     var wrong = new ArrayList<ConsistencyViolation>();
     claims.stream()
         .collect(Collectors.groupingBy(Claim::job))
@@ -134,17 +113,5 @@ final class Claims implements AutoCloseable {
         ? claims.stream().noneMatch(claim -> claim.status() == 409)
         : claims.stream()
             .anyMatch(claim -> claim.status() != 409 && payload.equals(claim.payload()));
-  }
-
-  @Override
-  public void close() {
-    over.countDown();
-    try {
-      for (var client : clients) {
-        client.join();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -2,17 +2,14 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Response;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the full copy of a replica that was down for longer than the other replicas retain their
@@ -20,12 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(180)
 @Tag("extended")
-class CopiedAnewClusterTest {
-  private static final Duration START = Duration.ofSeconds(60);
-  private static final Duration CHANGE = Duration.ofSeconds(60);
+class CopiedAnewClusterTest extends ClusterTestBase {
   private static final int POINTS = 40;
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void isCopiedAnewWithVectorsThatWereAddedMeanwhile() {
@@ -33,22 +26,15 @@ class CopiedAnewClusterTest {
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var asked = cluster.peer(0);
     var away = cluster.peer(2);
-    for (int point = 1; point <= POINTS; point++) {
-      assertThat(collection.upsert(asked, point, 1, "weak")).matches(RequestOutcome::isOk);
-    }
+    collection.fill(asked, POINTS, 1);
 
     away.kill();
-    var added =
-        asked.send(
-            "PUT",
-            "/collections/" + collection.name() + "/vectors/more",
-            Optional.of("{\"dense\": {\"size\": 2, \"distance\": \"Dot\"}}"),
-            CHANGE);
-    assertThat(added.isOk()).as(added.toString()).isTrue();
+    asked.call(
+        "PUT", collection.path() + "/vectors/more", "{'dense': {'size': 2, 'distance': 'Dot'}}");
     // A restart usually outlasts the one-second flush interval, after which the WAL is truncated.
     // Retry if it did not.
-    cluster.awaitTrue("copy", START, () -> isCopied(collection, away));
-    assertThat(away.get("/collections/" + collection.name() + "/points/1").toString())
+    cluster.awaitTrue("copy", () -> isCopied(collection, away));
+    assertThat(away.get(collection.path() + "/points/1").toString())
         .contains("\"n\":2", "\"more\":[1.0,2.0]");
     assertThat(collection.number(away, POINTS)).contains(1L);
   }
@@ -62,19 +48,17 @@ class CopiedAnewClusterTest {
     var hosts = collection.holders();
     var source = hosts.getFirst();
     var away = hosts.getLast();
-    try (var load = ReplicaLoad.start(collection, List.of(source))) {
-      cluster.awaitTrue("copy", START, () -> isCopiedAfterAnAbsence(collection, away));
-      var result = load.end();
-      assertThat(result.failedReads()).as(result.toString()).isZero();
-      assertThat(result.writeFailures()).isEmpty();
-      assertThat(result.reads()).isGreaterThan(100);
+    try (var load = new Load(collection, List.of(source))) {
+      cluster.awaitTrue("copy", () -> isCopiedAfterAnAbsence(collection, away));
+      load.check(List.of());
+      assertThat(load.reads()).isGreaterThan(100);
     }
     collection.awaitEqual();
   }
 
   private static boolean isCopiedAfterAnAbsence(ReplicatedCollection collection, Peer away) {
     away.kill();
-    away.start(START);
+    away.start();
     collection.awaitActive();
     return collection.wasCopied();
   }
@@ -82,17 +66,15 @@ class CopiedAnewClusterTest {
   private LocalCluster withoutHistory() {
     var cluster = clusters.direct(3);
     ReplicatedCollection.forgetLogs(cluster);
-    cluster.start();
-    return cluster;
+    return cluster.start();
   }
 
   private static boolean isCopied(ReplicatedCollection collection, Peer away) {
     for (int point = 1; point <= POINTS / 2; point++) {
-      assertThat(upsertWithMore(collection, point)).matches(RequestOutcome::isOk);
+      upsertWithMore(collection, point).require(200);
     }
-    away.start(START);
-    collection.awaitActive();
-    collection.awaitEqual();
+    away.start();
+    collection.awaitRecovery();
     boolean copied = collection.wasCopied();
     if (!copied) {
       away.kill();
@@ -100,17 +82,10 @@ class CopiedAnewClusterTest {
     return copied;
   }
 
-  private static RequestOutcome upsertWithMore(ReplicatedCollection collection, int point) {
+  private static Response upsertWithMore(ReplicatedCollection collection, int point) {
     var body =
-        "{\"points\": [{\"id\": %d, \"vector\": {\"\": %s, \"more\": [1, 2]}, \"payload\": {\"n\": 2}}]}"
+        "{'points': [{'id': %d, 'vector': {'': %s, 'more': [1, 2]}, 'payload': {'n': 2}}]}"
             .formatted(point, PointReads.vector(2));
-    return collection
-        .cluster()
-        .peer(0)
-        .send(
-            "PUT",
-            "/collections/" + collection.name() + "/points?wait=true",
-            Optional.of(body),
-            CHANGE);
+    return collection.cluster().peer(0).put(collection.path() + "/points?wait=true", body);
   }
 }

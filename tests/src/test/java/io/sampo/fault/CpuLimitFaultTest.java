@@ -2,7 +2,8 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.CpuLimit;
 import io.sampo.peers.Peer;
 import java.io.IOException;
@@ -14,12 +15,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests peers with a CPU limit, which {@code -Dsampo.cores} sets. It needs root. */
 @Timeout(3600)
 @Tag("long")
-class CpuLimitFaultTest {
+class CpuLimitFaultTest extends ClusterTestBase {
   private static final double CORES = Double.parseDouble(System.getProperty("sampo.cores", "0.25"));
   private static final Duration LIMIT = Duration.ofMinutes(10);
   private static final String COLLECTION =
@@ -31,8 +31,6 @@ class CpuLimitFaultTest {
   private static final String[] ALARMS = {
     "from the control cluster:", "Restarting the control plane", "as Dead"
   };
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   private final List<CpuLimit> limits = new ArrayList<>();
   private int points;
@@ -56,7 +54,11 @@ class CpuLimitFaultTest {
     for (var peer : peers) {
       var others = peers.stream().filter(other -> !other.equals(peer)).toList();
       peer.terminate();
-      var started = CompletableFuture.runAsync(() -> peer.start(LIMIT));
+      var started =
+          CompletableFuture.runAsync(() -> {
+            peer.launch();
+            peer.process().awaitReady(LIMIT);
+          });
       while (!started.isDone()) {
         serve(others);
       }
@@ -66,7 +68,7 @@ class CpuLimitFaultTest {
     }
 
     peers.stream()
-        .map(peer -> CompletableFuture.runAsync(peer::terminate, Thread::startVirtualThread))
+        .map(peer -> Waits.run(peer::terminate))
         .toList()
         .forEach(CompletableFuture::join);
     startTogether(peers, "second");
@@ -82,7 +84,7 @@ class CpuLimitFaultTest {
   private void startTogether(List<Peer> peers, String collection) {
     peers.forEach(Peer::launch);
     peers.forEach(peer -> peer.process().awaitReady(LIMIT));
-    peers.getLast().call("PUT", "/collections/" + collection, COLLECTION, LIMIT);
+    peers.getLast().call("PUT", "/collections/" + collection, COLLECTION);
     for (int round = 0; round < 10; round++) {
       serve(peers);
     }
@@ -91,10 +93,9 @@ class CpuLimitFaultTest {
 
   private void serve(List<Peer> peers) {
     for (var peer : peers) {
-      var point = "{\"points\": [{\"id\": %d, \"vector\": [1, 2]}]}".formatted(points++);
-      peer.call("PUT", "/collections/first/points?wait=true", point, LIMIT);
-      var found =
-          peer.call("POST", "/collections/first/points/query", "{\"query\": [1, 1]}", LIMIT);
+      var point = "{'points': [{'id': %d, 'vector': [1, 2]}]}".formatted(points++);
+      peer.call("PUT", "/collections/first/points?wait=true", point);
+      var found = peer.call("POST", "/collections/first/points/query", "{'query': [1, 1]}");
       assertThat(found.path("points")).hasSize(Math.min(points, 10));
     }
   }

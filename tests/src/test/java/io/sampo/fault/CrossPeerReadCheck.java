@@ -1,13 +1,9 @@
 package io.sampo.fault;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Checks that all peers return the same results for every type of read on an idle collection. Each
@@ -15,34 +11,31 @@ import java.util.TreeMap;
  */
 final class CrossPeerReadCheck {
   private static final int POINTS = 300;
-  private static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final String CLOSE = "\"vector\": [7, 8, 9, 10], \"limit\": 12";
+  private static final String CLOSE = "'vector': [7, 8, 9, 10], 'limit': 12";
   private static final String FILTER =
-      "\"filter\": {\"must\": [{\"key\": \"n\", \"range\": {\"gte\": 5, \"lt\": 250}}]}";
+      "'filter': {'must': [{'key': 'n', 'range': {'gte': 5, 'lt': 250}}]}";
 
   /** Request bodies by path. */
   private static final Map<String, String> READS =
       Map.of(
           "/search?",
-          "{%s, \"with_payload\": true, \"with_vector\": true}".formatted(CLOSE),
+          "{%s, 'with_payload': true, 'with_vector': true}".formatted(CLOSE),
           "/search?timeout=9",
-          "{%s, %s, \"with_payload\": [\"n\"]}".formatted(CLOSE, FILTER),
+          "{%s, %s, 'with_payload': ['n']}".formatted(CLOSE, FILTER),
           "/query",
-          "{\"query\": 17, \"limit\": 9}",
+          "{'query': 17, 'limit': 9}",
           "?",
-          "{\"ids\": [1, 2, 3, 50, 299, 1000], \"with_payload\": true, \"with_vector\": true}",
+          "{'ids': [1, 2, 3, 50, 299, 1000], 'with_payload': true, 'with_vector': true}",
           "/count",
-          "{%s, \"exact\": true}".formatted(FILTER),
+          "{%s, 'exact': true}".formatted(FILTER),
           "/scroll?",
-          "{%s, \"limit\": 40, \"offset\": 20, \"with_payload\": true}".formatted(FILTER),
+          "{%s, 'limit': 40, 'offset': 20, 'with_payload': true}".formatted(FILTER),
           "/scroll?timeout=9",
-          "{\"order_by\": {\"key\": \"n\", \"direction\": \"desc\"}, \"limit\": 33}");
+          "{'order_by': {'key': 'n', 'direction': 'desc'}, 'limit': 33}");
 
-  private final LocalCluster cluster;
   private final ReplicatedCollection collection;
 
-  private CrossPeerReadCheck(LocalCluster cluster, ReplicatedCollection collection) {
-    this.cluster = cluster;
+  private CrossPeerReadCheck(ReplicatedCollection collection) {
     this.collection = collection;
   }
 
@@ -52,50 +45,23 @@ final class CrossPeerReadCheck {
    */
   static CrossPeerReadCheck create(LocalCluster cluster) {
     var peers = cluster.peers();
-    var responses =
-        new CrossPeerReadCheck(cluster, ReplicatedCollection.create(cluster, peers.size(), 2, 2));
+    var collection = ReplicatedCollection.create(cluster, peers.size(), 2, 2);
     for (int point = 1; point <= POINTS; point++) {
       var ordering = point % 3 == 0 ? "strong" : "weak";
-      expectOk(
-          responses.collection.upsert(peers.get(point % peers.size()), point, point, ordering));
+      collection.upsert(peers.get(point % peers.size()), point, point, ordering).require(200);
     }
-    expectOk(
-        peers
-            .getLast()
-            .send(
-                "PUT",
-                responses.path() + "/index?wait=true",
-                Optional.of("{\"field_name\": \"n\", \"field_schema\": \"integer\"}"),
-                LIMIT));
-    return responses;
-  }
-
-  private String path() {
-    return "/collections/" + collection.name();
-  }
-
-  private static void expectOk(RequestOutcome response) {
-    if (!response.isOk()) {
-      throw new AssertionError("refused: " + response);
-    }
+    var index = "{'field_name': 'n', 'field_schema': 'integer'}";
+    peers.getLast().call("PUT", collection.path() + "/index?wait=true", index);
+    return new CrossPeerReadCheck(collection);
   }
 
   /** Sends every read to every peer, and fails if their responses differ. */
   void check() {
+    var peers = collection.cluster().running();
     READS.forEach((path, body) -> {
-      var said = new TreeMap<String, JsonNode>();
-      cluster.running().forEach(peer -> said.put(peer.toString(), ask(peer, path, body)));
-      if (said.values().stream().distinct().count() != 1) {
-        throw new AssertionError(path + " " + body + " is answered differently: " + said);
-      }
+      var said =
+          peers.stream().map(peer -> peer.call("POST", collection.path() + "/points" + path, body));
+      assertThat(said.distinct()).as("the answers to %s %s", path, body).hasSize(1);
     });
-  }
-
-  private JsonNode ask(Peer peer, String path, String body) {
-    var response = peer.send("POST", path() + "/points" + path, Optional.of(body), LIMIT);
-    if (response instanceof RequestOutcome.Responded given && given.status() == 200) {
-      return given.result();
-    }
-    throw new AssertionError("%s does not answer %s %s: %s".formatted(peer, path, body, response));
   }
 }

@@ -2,45 +2,37 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Json;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import io.sampo.peers.SmallDisk;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests full disks. Uses file systems of its own, which only root can mount. */
 @Timeout(400)
 @Tag("long")
-class DiskFullFaultTest {
+class DiskFullFaultTest extends ClusterTestBase {
   private static final String SIZE = "112m";
   private static final long MOSTLY_FREE_BYTES = 80 << 20;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String POINTS = "/collections/c/points";
-  private static final String INDEX = "{\"field_name\": \"n\", \"field_schema\": \"integer\"}";
+  private static final String INDEX = "{'field_name': 'n', 'field_schema': 'integer'}";
   private static final String EDIT_BY_FILTER =
-      "{\"payload\": {\"n\": 1}, \"filter\": {\"must\": [{\"has_id\": [0]}]}}";
+      "{'payload': {'n': 1}, 'filter': {'must': [{'has_id': [0]}]}}";
 
   /** Points per upsert, of 20 KB each. */
   private static final int BATCH = 20;
 
-  @RegisterExtension final Clusters clusters = new Clusters();
-
   private final Random random = new Random(1);
   private final List<SmallDisk> disks = new ArrayList<>();
 
-  private void start(LocalCluster cluster) throws Exception {
+  private void start(LocalCluster cluster) {
     for (var peer : cluster.peers()) {
       disks.add(peer.installDisk(SIZE));
     }
@@ -48,50 +40,45 @@ class DiskFullFaultTest {
     assertThat(create(cluster.peer(0), "c", cluster.peers().size())).isEqualTo(200);
   }
 
-  private static int status(Peer peer, String method, String path, String body) {
-    var outcome = peer.send(method, path, Optional.of(body), LIMIT);
-    assertThat(outcome).isInstanceOf(RequestOutcome.Responded.class);
-    return ((RequestOutcome.Responded) outcome).status();
-  }
-
   private static int create(Peer peer, String name, int replicas) {
-    return status(
-        peer,
-        "PUT",
-        "/collections/" + name,
-        """
-        {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 1, "replication_factor": %d}\
-        """
-            .formatted(replicas));
+    return peer.put(
+            "/collections/" + name,
+            """
+            {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 1, "replication_factor": %d}\
+            """
+                .formatted(replicas))
+        .requireArrival()
+        .status();
   }
 
   private int upsert(Peer peer, int batch) {
     var text = new byte[10_000];
     var points =
-        IntStream.range(batch * BATCH, (batch + 1) * BATCH)
-            .mapToObj(id -> {
+        Json.points(
+            batch * BATCH,
+            (batch + 1) * BATCH,
+            id -> {
               random.nextBytes(text);
-              return "{\"id\": %d, \"vector\": [1, 2], \"payload\": {\"text\": \"%s\"}}"
+              return "{'id': %d, 'vector': [1, 2], 'payload': {'text': '%s'}}"
                   .formatted(id, HexFormat.of().formatHex(text));
-            })
-            .collect(Collectors.joining(",", "{\"points\": [", "]}"));
-    return status(peer, "PUT", POINTS + "?wait=true", points);
+            });
+    return peer.put(POINTS + "?wait=true", points).requireArrival().status();
   }
 
   private static int edit(Peer peer) {
-    return status(peer, "POST", POINTS + "/payload?wait=true", EDIT_BY_FILTER);
+    return peer.post(POINTS + "/payload?wait=true", EDIT_BY_FILTER).requireArrival().status();
   }
 
   private static int delete(Peer peer, String selector) {
-    return status(peer, "POST", POINTS + "/delete?wait=true", selector);
+    return peer.post(POINTS + "/delete?wait=true", selector).requireArrival().status();
   }
 
   private static long count(Peer peer) {
-    return peer.call("POST", POINTS + "/count", "{}", LIMIT).findPath("count").asLong(-1);
+    return peer.call("POST", POINTS + "/count", "{}").findPath("count").asLong(-1);
   }
 
   private static List<String> states(Peer peer) {
-    return peer.call("GET", "/collections/c/cluster", "", LIMIT).findValuesAsText("state");
+    return peer.read("/collections/c/cluster").findValuesAsText("state");
   }
 
   /** Upserts until one is rejected, and returns the number of those that were not. */
@@ -106,108 +93,102 @@ class DiskFullFaultTest {
   }
 
   @Test
-  void aNodeWhoseReserveWasTakenNamesTheDiskAndReturnsWithTheSpace() throws Exception {
-    try (var cluster = clusters.direct(1)) {
-      start(cluster);
-      var node = cluster.peer(0);
-      assertThat(upsert(node, 0)).isEqualTo(200);
+  void aNodeWhoseReserveWasTakenNamesTheDiskAndReturnsWithTheSpace() {
+    var cluster = clusters.direct(1);
+    start(cluster);
+    var node = cluster.peer(0);
+    assertThat(upsert(node, 0)).isEqualTo(200);
 
-      var text = new byte[10_000];
-      int status = 200;
-      for (int i = 0; i < 100 && status == 200; i++) {
-        random.nextBytes(text);
-        var value = '"' + HexFormat.of().formatHex(text) + '"';
-        disks.getFirst().fill();
-        status = status(node, "PUT", "/cluster/metadata/keys/k?wait=true", value);
+    var text = new byte[10_000];
+    int status = 200;
+    for (int i = 0; i < 100 && status == 200; i++) {
+      random.nextBytes(text);
+      var value = '"' + HexFormat.of().formatHex(text) + '"';
+      disks.getFirst().fill();
+      status = node.put("/cluster/metadata/keys/k?wait=true", value).requireArrival().status();
+    }
+    assertThat(status).isEqualTo(507);
+    assertThat(count(node)).isEqualTo(BATCH);
+
+    node.kill();
+    disks.getFirst().fill();
+    node.launch();
+    assertThat(node.process().awaitExit()).isNotZero();
+    assertThat(node.process().output()).contains("Free a few").doesNotContain("move it away");
+
+    disks.getFirst().empty();
+    node.start();
+    assertThat(count(node)).isEqualTo(BATCH);
+  }
+
+  @Test
+  void aNodeThatAnotherProcessHasFilledRestartsAndFreesDeletedPoints() {
+    var cluster = clusters.direct(1);
+    start(cluster);
+    var node = cluster.peer(0);
+    int batches = fillByUpserts(cluster);
+    node.kill();
+    disks.getFirst().fill();
+    node.start();
+    cluster.awaitTrue("a ready node", node::isReady);
+    assertThat(count(node)).isEqualTo((long) batches * BATCH);
+
+    disks.getFirst().fill();
+    assertThat(upsert(node, 0)).isEqualTo(507);
+    assertThat(node.put("/collections/c/index?wait=true", INDEX).requireArrival().status())
+        .isEqualTo(507);
+    assertThat(create(node, "other", 1)).isEqualTo(507);
+    assertThat(delete(node, "{'filter': {}}")).isEqualTo(200);
+
+    cluster.awaitTrue("an upsert", () -> upsert(node, 0) == 200);
+    assertThat(count(node)).isEqualTo(BATCH);
+    assertThat(node.logs("\tat ")).as("a stack trace").isFalse();
+  }
+
+  @Test
+  void writesGoPastAFullPeerAndMarkNoReplicaDeadWhenAllAreFull() {
+    var cluster = clusters.direct(3);
+    start(cluster);
+    int batches = fillByUpserts(cluster);
+    assertThat(states(cluster.peer(0))).containsExactly("Active", "Active", "Active");
+    assertThat(count(cluster.peer(1))).isEqualTo((long) batches * BATCH);
+    assertThat(delete(cluster.peer(2), "{'filter': {}}")).isEqualTo(200);
+    cluster.awaitTrue(
+        "the space of the deleted points",
+        () -> disks.stream().allMatch(disk -> disk.space() > MOSTLY_FREE_BYTES));
+    assertThat(upsert(cluster.peer(0), 0)).isEqualTo(200);
+    cluster.awaitTrue("an edit by filter", () -> edit(cluster.peer(0)) == 200);
+
+    disks.forEach(SmallDisk::fill);
+    for (var peer : cluster.peers()) {
+      assertThat(List.of(upsert(peer, 1), edit(peer))).containsOnly(507);
+      assertThat(delete(peer, "{'points': [%d]}".formatted(1 + peer.number()))).isEqualTo(200);
+    }
+    for (var peer : cluster.peers()) {
+      assertThat(count(peer)).isEqualTo(BATCH - 3);
+      assertThat(states(peer)).containsExactly("Active", "Active", "Active");
+    }
+    disks.forEach(SmallDisk::empty);
+    cluster.awaitTrue("an upsert", () -> upsert(cluster.peer(0), 0) == 200);
+
+    // Each peer is full in turn, so the leaders of Raft and of the shard are too.
+    for (var full : cluster.peers()) {
+      var disk = full.disk().orElseThrow();
+      disk.fill();
+      for (var peer : cluster.peers()) {
+        cluster.awaitTrue("an edit by filter", () -> edit(peer) == 200);
+        assertThat(upsert(peer, 1)).isEqualTo(200);
       }
-      assertThat(status).isEqualTo(507);
-      assertThat(count(node)).isEqualTo(BATCH);
-
-      node.kill();
-      disks.getFirst().fill();
-      node.launch();
-      assertThat(node.process().awaitExit()).isNotZero();
-      assertThat(node.process().output()).contains("Free a few").doesNotContain("move it away");
-
-      disks.getFirst().empty();
-      node.start(LIMIT);
-      assertThat(count(node)).isEqualTo(BATCH);
-    }
-  }
-
-  @Test
-  void aNodeThatAnotherProcessHasFilledRestartsAndFreesDeletedPoints() throws Exception {
-    try (var cluster = clusters.direct(1)) {
-      start(cluster);
-      var node = cluster.peer(0);
-      int batches = fillByUpserts(cluster);
-      node.kill();
-      disks.getFirst().fill();
-      node.start(LIMIT);
-      cluster.awaitTrue("a ready node", LIMIT, node::isReady);
-      assertThat(count(node)).isEqualTo((long) batches * BATCH);
-
-      disks.getFirst().fill();
-      assertThat(upsert(node, 0)).isEqualTo(507);
-      assertThat(status(node, "PUT", "/collections/c/index?wait=true", INDEX)).isEqualTo(507);
-      assertThat(create(node, "other", 1)).isEqualTo(507);
-      assertThat(delete(node, "{\"filter\": {}}")).isEqualTo(200);
-
-      cluster.awaitTrue("an upsert", LIMIT, () -> upsert(node, 0) == 200);
-      assertThat(count(node)).isEqualTo(BATCH);
-      assertThat(node.logs("\tat ")).as("a stack trace").isFalse();
-    }
-  }
-
-  @Test
-  void writesGoPastAFullPeerAndMarkNoReplicaDeadWhenAllAreFull() throws Exception {
-    try (var cluster = clusters.direct(3)) {
-      start(cluster);
-      int batches = fillByUpserts(cluster);
-      assertThat(states(cluster.peer(0))).containsExactly("Active", "Active", "Active");
-      assertThat(count(cluster.peer(1))).isEqualTo((long) batches * BATCH);
-      assertThat(delete(cluster.peer(2), "{\"filter\": {}}")).isEqualTo(200);
+      cluster.awaitTrue("a new collection", () -> create(full, "beside" + full.number(), 1) == 200);
+      disk.empty();
       cluster.awaitTrue(
-          "the space of the deleted points",
-          LIMIT,
-          () -> disks.stream().allMatch(disk -> disk.space() > MOSTLY_FREE_BYTES));
-      assertThat(upsert(cluster.peer(0), 0)).isEqualTo(200);
-      cluster.awaitTrue("an edit by filter", LIMIT, () -> edit(cluster.peer(0)) == 200);
-
-      disks.forEach(SmallDisk::fill);
-      for (var peer : cluster.peers()) {
-        assertThat(List.of(upsert(peer, 1), edit(peer))).containsOnly(507);
-        assertThat(delete(peer, "{\"points\": [%d]}".formatted(1 + peer.number()))).isEqualTo(200);
-      }
-      for (var peer : cluster.peers()) {
-        assertThat(count(peer)).isEqualTo(BATCH - 3);
-        assertThat(states(peer)).containsExactly("Active", "Active", "Active");
-      }
-      disks.forEach(SmallDisk::empty);
-      cluster.awaitTrue("an upsert", LIMIT, () -> upsert(cluster.peer(0), 0) == 200);
-
-      // Each peer is full in turn, so the leaders of Raft and of the shard are too.
-      for (var full : cluster.peers()) {
-        var disk = full.disk().orElseThrow();
-        disk.fill();
-        for (var peer : cluster.peers()) {
-          cluster.awaitTrue("an edit by filter", LIMIT, () -> edit(peer) == 200);
-          assertThat(upsert(peer, 1)).isEqualTo(200);
-        }
-        cluster.awaitTrue(
-            "a new collection", LIMIT, () -> create(full, "beside" + full.number(), 1) == 200);
-        disk.empty();
-        cluster.awaitTrue(
-            "the recovery of its replica",
-            LIMIT,
-            () -> states(full).stream().allMatch("Active"::equals));
-        assertThat(count(full)).isEqualTo(2 * BATCH);
-      }
-      cluster.awaitAgreement(LIMIT);
-      for (var peer : cluster.peers()) {
-        assertThat(peer.call("GET", "/collections", "", LIMIT).findValuesAsText("name"))
-            .containsExactlyInAnyOrder("c", "beside0", "beside1", "beside2");
-      }
+          "the recovery of its replica", () -> states(full).stream().allMatch("Active"::equals));
+      assertThat(count(full)).isEqualTo(2 * BATCH);
+    }
+    cluster.awaitAgreement();
+    for (var peer : cluster.peers()) {
+      assertThat(peer.read("/collections").findValuesAsText("name"))
+          .containsExactlyInAnyOrder("c", "beside0", "beside1", "beside2");
     }
   }
 }

@@ -1,8 +1,9 @@
 package io.sampo.fault;
 
 import io.sampo.fault.RecordedWrite.Kind;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Waits;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,10 +24,8 @@ record Failover(Duration time, boolean resumed, boolean ofLeader) {
   /** Enough points to reach every shard. */
   private static final int PROBED_POINTS = 64;
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
-
   /** Measures the failover from a kill that has just happened. */
-  static Failover afterKill(ReplicatedCollection collection) throws InterruptedException {
+  static Failover afterKill(ReplicatedCollection collection) {
     return measure(collection, System.nanoTime(), false);
   }
 
@@ -34,11 +33,9 @@ record Failover(Duration time, boolean resumed, boolean ofLeader) {
    * Kills a shard leader of a new linearizable collection, and restarts it after the measurement.
    * Until the first fault, each shard is led by its replica with the highest peer id.
    */
-  static Failover killLeader(ReplicatedCollection collection) throws InterruptedException {
-    collection
-        .cluster()
-        .awaitTrue("elected leaders", HistoryRound.HANG_LIMIT, () -> probe(collection));
-    var leader = Collections.max(collection.holders(), Comparator.comparingLong(ShardCommands::id));
+  static Failover killLeader(ReplicatedCollection collection) {
+    collection.cluster().awaitTrue("elected leaders", () -> probe(collection));
+    var leader = collection.firstLeader();
     long from = System.nanoTime();
     leader.kill();
     try {
@@ -48,16 +45,10 @@ record Failover(Duration time, boolean resumed, boolean ofLeader) {
     }
   }
 
-  private static Failover measure(ReplicatedCollection collection, long fromNanos, boolean ofLeader)
-      throws InterruptedException {
-    while (true) {
-      boolean resumed = probe(collection);
-      var time = Duration.ofNanos(System.nanoTime() - fromNanos);
-      if (resumed || time.compareTo(LIMIT) >= 0) {
-        return new Failover(time, resumed, ofLeader);
-      }
-      Thread.sleep(PAUSE);
-    }
+  private static Failover measure(
+      ReplicatedCollection collection, long fromNanos, boolean ofLeader) {
+    boolean resumed = Patience.alert(LIMIT).allows(() -> probe(collection));
+    return new Failover(Waits.since(fromNanos), resumed, ofLeader);
   }
 
   /** Deletes points that no client uses, and returns whether that succeeded. */
@@ -66,10 +57,8 @@ record Failover(Duration time, boolean resumed, boolean ofLeader) {
         LongStream.rangeClosed(1, PROBED_POINTS)
             .mapToObj(i -> Workload.POINTS + i)
             .collect(Collectors.toSet());
-    return new PointWrite(Kind.DELETE, unused, 0, 0)
-        .request(collection.name(), "wait=true")
-        .send(collection.cluster().running().getFirst().process().url(), LIMIT)
-        .isOk();
+    var request = new PointWrite(Kind.DELETE, unused, 0, 0).request(collection.name(), "wait=true");
+    return collection.cluster().running().getFirst().within(LIMIT).send(request).isOk();
   }
 
   static String summarize(List<Failover> failovers) {

@@ -2,26 +2,20 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.ClusterView;
-import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that separate processes form one cluster. */
 @Timeout(300)
 @Tag("extended")
-class FormationClusterTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+class FormationClusterTest extends ClusterTestBase {
   private static final String KEY = "/cluster/metadata/keys/made";
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void threePeersBecomeOneClusterWithOneLeader() {
@@ -43,15 +37,14 @@ class FormationClusterTest {
   @Tag("long")
   void aNewlyJoinedPeerIsNotYetAVoter() {
     var cluster = clusters.direct(2);
-    cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "30000"));
-    cluster.peers().forEach(peer -> peer.start(TIMEOUT));
+    cluster.set("cluster.consensus.silence_limit_ms", "30000");
+    cluster.peers().forEach(peer -> peer.start());
     var first = cluster.peer(0);
     assertThat(first.view().orElseThrow().peers()).hasSize(2);
 
     cluster.peer(1).pause();
 
-    var change = first.send("PUT", KEY + "?wait=true", Optional.of("1"), Duration.ofSeconds(10));
-    assertThat(change).matches(RequestOutcome::isOk);
+    first.within(Duration.ofSeconds(15)).call("PUT", KEY + "?wait=true", "1");
     assertThat(first.get(KEY).toString()).contains("\"result\":1");
   }
 
@@ -61,10 +54,10 @@ class FormationClusterTest {
   void theFirstPeerLeadsAllTheTimeWhileFourJoinAtOnce() {
     var cluster = fivePeers();
     var first = cluster.peer(0);
-    first.start(TIMEOUT);
+    first.start();
     long term = first.view().orElseThrow().term();
     cluster.peers().subList(1, 5).forEach(Peer::launch);
-    cluster.awaitAgreement(TIMEOUT);
+    cluster.awaitAgreement();
     assertThat(first.view().orElseThrow())
         .satisfies(view -> assertThat(view.role()).isEqualTo("Leader"))
         .satisfies(view -> assertThat(view.peers()).hasSize(5))
@@ -77,19 +70,17 @@ class FormationClusterTest {
     var cluster = clusters.direct(3);
     cluster.peer(2).launch();
     cluster.peer(1).launch();
-    cluster.awaitTrue("a joiner that listens", TIMEOUT, () -> cluster.peer(1).logs("bootstrap"));
+    cluster.awaitTrue("a joiner that listens", () -> cluster.peer(1).logs("bootstrap"));
     cluster.peer(0).launch();
-    cluster.awaitAgreement(TIMEOUT);
     cluster.awaitHealth();
   }
 
   @Test
   @Tag("long")
   void aPeerJoinsLaterThroughAnyOfThem() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var fourth = cluster.addJoining(cluster.peer(2).uri());
-    fourth.start(TIMEOUT);
+    fourth.start();
     cluster.awaitHealth();
     assertThat(cluster.peer(0).view().orElseThrow().peers()).hasSize(4);
   }
@@ -99,9 +90,7 @@ class FormationClusterTest {
    * election is then correct, so the limit is raised to leave joining as the only cause of one.
    */
   private LocalCluster fivePeers() {
-    var cluster = clusters.direct(5);
-    cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "10000"));
-    return cluster;
+    return clusters.direct(5).set("cluster.consensus.silence_limit_ms", "10000");
   }
 
   private static void isOneCluster(LocalCluster cluster) {

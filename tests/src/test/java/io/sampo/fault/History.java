@@ -34,28 +34,25 @@ final class History {
   private final ConcurrentLinkedQueue<RecordedWrite> writes = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<RecordedRead> reads = new ConcurrentLinkedQueue<>();
 
-  private final boolean writesRunOnce;
-
-  /** Creates a history in which a write runs at most once, and not after its error response. */
-  History() {
-    this(true);
-  }
-
-  private History(boolean writesRunOnce) {
-    this.writesRunOnce = writesRunOnce;
-  }
-
-  /** Creates a history for peers of release 0.2, which may run a write twice or after it failed. */
-  static History ofRelease02() {
-    return new History(false);
-  }
-
   void add(RecordedWrite write) {
     writes.add(write);
   }
 
   void add(RecordedRead read) {
     reads.add(read);
+  }
+
+  /** Adds a read of each of these points, as in {@link RecordedRead}. */
+  void add(
+      Collection<Long> points,
+      Map<Long, ExpectedPoint> found,
+      long begin,
+      long end,
+      boolean last,
+      String where) {
+    for (long point : points) {
+      add(new RecordedRead(point, Optional.ofNullable(found.get(point)), begin, end, last, where));
+    }
   }
 
   Collection<RecordedWrite> writes() {
@@ -152,10 +149,7 @@ final class History {
     return firstSeen;
   }
 
-  private long placedBefore(RecordedWrite write, Map<Long, Long> firstSeen) {
-    if (!writesRunOnce) {
-      return write.heard().isOpen() ? RecordedWrite.NEVER : write.end();
-    }
+  private static long placedBefore(RecordedWrite write, Map<Long, Long> firstSeen) {
     return Math.min(
         write.placedBefore(), firstSeen.getOrDefault(write.value(), RecordedWrite.NEVER));
   }

@@ -2,18 +2,19 @@ package io.sampo.fault;
 
 import io.sampo.fault.RecordedWrite.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,39 +51,26 @@ final class HistoryClients implements AutoCloseable {
   private final History history;
   private final AtomicLong values = new AtomicLong();
   private final AtomicLong failedReads = new AtomicLong();
-  private final List<Thread> threads = new ArrayList<>();
-  private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final Workers workers = new Workers();
   private final ConcurrentLinkedQueue<ConsistencyViolation> violations =
       new ConcurrentLinkedQueue<>();
-  private final Map<String, AtomicLong> rejections = new ConcurrentHashMap<>();
+  private final Map<String, Long> rejections = new ConcurrentHashMap<>();
 
   /** For each peer, the start time of the latest write that it acknowledged. */
   private final Map<Peer, Long> lastWrites = new ConcurrentHashMap<>();
 
-  private volatile boolean stopped;
-
-  private HistoryClients(
-      List<Peer> peers, String collection, RoundSettings settings, History history) {
+  /** Starts the clients. */
+  HistoryClients(List<Peer> peers, String collection, RoundSettings settings, History history) {
     this.peers = List.copyOf(peers);
     this.collection = collection;
     this.settings = settings;
     this.workload = settings.linearizable() ? new Workload.Registers() : new Workload.Batches();
     this.history = history;
-  }
-
-  static HistoryClients start(
-      List<Peer> peers, String collection, RoundSettings settings, History history) {
-    var clients = new HistoryClients(peers, collection, settings, history);
-    for (int readPercentage : clients.workload.readPercentages()) {
-      for (var peer : peers) {
-        int number = clients.threads.size();
-        var client =
-            clients
-            .new Client(peer, readPercentage, new Random(settings.seed() * 1_000_003 + number));
-        clients.threads.add(Thread.ofPlatform().name("client-" + number).start(client::run));
-      }
+    var seeds = new Dice(settings.seed() * 1_000_003);
+    for (int readPercentage : workload.readPercentages()) {
+      peers.forEach(
+          peer -> workers.repeat(new Client(peer, readPercentage, seeds.fork())::takeTurn));
     }
-    return clients;
   }
 
   long failedReads() {
@@ -100,68 +88,57 @@ final class HistoryClients implements AutoCloseable {
   }
 
   /** A write with an idempotency key whose result is known. */
-  private record Finished(PointRequest request, RecordedWrite write) {}
+  private record Finished(Request request, RecordedWrite write) {}
 
   /** A single client, bound to one peer except for its retries. */
   private final class Client {
     private final Peer peer;
     private final int readPercentage;
-    private final Random random;
+    private final Dice dice;
     private final Deque<Finished> finished = new ArrayDeque<>();
 
-    Client(Peer peer, int readPercentage, Random random) {
+    Client(Peer peer, int readPercentage, Dice dice) {
       this.peer = peer;
       this.readPercentage = readPercentage;
-      this.random = random;
+      this.dice = dice;
     }
 
-    void run() {
-      try {
-        while (!stopped) {
-          boolean served = random.nextInt(100) < readPercentage ? read() : write();
-          Thread.sleep(served ? workload.nextPause(random) : PAUSE_AFTER_FAILURE);
-        }
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      } catch (RuntimeException | Error e) {
-        failures.add(e);
-      }
+    Duration takeTurn(long turn) {
+      boolean served = dice.below(100) < readPercentage ? read() : write();
+      return served ? workload.nextPause(dice) : PAUSE_AFTER_FAILURE;
     }
 
     private boolean read() {
-      var points = workload.nextRead(random);
+      var points = workload.nextRead(dice);
       long begin = System.nanoTime();
-      var response = PointReads.retrieve(peer.process().url(), collection, points, LIMIT);
+      var response = PointReads.retrieve(peer.within(LIMIT), collection, points);
       long end = System.nanoTime();
       var found = PointReads.in(response);
       if (found.isEmpty()) {
         failedReads.incrementAndGet();
-        if (response instanceof RequestOutcome.Responded(int status, var text)) {
-          count("read: " + status + " " + text);
+        if (response.hasArrived()) {
+          count("read: " + response);
         }
         return false;
       }
-      for (long point : points) {
-        var seen = Optional.ofNullable(found.get().get(point));
-        history.add(new RecordedRead(point, seen, begin, end, false, peer.toString()));
-        if (seen.isPresent()) {
-          workload.onRead(point, PointField.N.in(seen));
-        }
-      }
+      history.add(points, found.get(), begin, end, false, peer.toString());
+      found
+          .get()
+          .forEach((point, seen) -> workload.onRead(point, PointField.N.in(Optional.of(seen))));
       return true;
     }
 
     /** Sends a write. All attempts with the same idempotency key are recorded as one operation. */
-    private boolean write() throws InterruptedException {
-      var write = workload.nextWrite(random, values.incrementAndGet());
+    private boolean write() {
+      var write = workload.nextWrite(dice, values.incrementAndGet());
       var options =
           "wait=%s&ordering=%s&timeout=%d"
-              .formatted(random.nextInt(10) < 8, anOrdering(), SERVER_SECONDS);
+              .formatted(dice.below(10) < 8, anOrdering(), SERVER_SECONDS);
       var request = write.request(collection, options);
       if (settings.linearizable() && (write.kind().compares() || write.kind() == Kind.INSERT)) {
         request = request.requiringChange();
       }
-      boolean keyed = settings.linearizable() && random.nextInt(3) == 0;
+      boolean keyed = settings.linearizable() && dice.oneIn(3);
       if (keyed) {
         request = request.withKey("write-" + write.value());
       }
@@ -172,7 +149,7 @@ final class HistoryClients implements AutoCloseable {
         lastWrites.merge(peer, begin, Math::max);
       }
       for (int attempt = 1; keyed && outcome.isOpen() && attempt < MAX_ATTEMPTS; attempt++) {
-        Thread.sleep(PAUSE_AFTER_FAILURE);
+        Waits.pause(PAUSE_AFTER_FAILURE);
         var other = anotherPeer();
         where.append(", then ").append(other);
         var retried = send(request, other, LIMIT);
@@ -191,7 +168,7 @@ final class HistoryClients implements AutoCloseable {
               where.toString());
       history.add(recorded);
       workload.onWrite(write, outcome);
-      if (keyed && hasResult(outcome) && random.nextInt(3) == 0) {
+      if (keyed && hasResult(outcome) && dice.oneIn(3)) {
         finished.add(new Finished(request, recorded));
         if (finished.size() > REPEAT_LAG) {
           repeat(finished.remove());
@@ -225,14 +202,14 @@ final class HistoryClients implements AutoCloseable {
 
     private Peer anotherPeer() {
       var others = peers.stream().filter(other -> other != peer).toList();
-      return others.isEmpty() ? peer : others.get(random.nextInt(others.size()));
+      return others.isEmpty() ? peer : dice.pick(others);
     }
 
     private String anOrdering() {
       if (!settings.ordering().equals("mixed")) {
         return settings.ordering();
       }
-      int drawn = random.nextInt(10);
+      int drawn = dice.below(10);
       return drawn < 6 ? "weak" : drawn < 8 ? "medium" : "strong";
     }
   }
@@ -241,18 +218,19 @@ final class HistoryClients implements AutoCloseable {
     return outcome.isAcknowledged() || outcome == ObservedOutcome.UNMET;
   }
 
-  private ObservedOutcome send(PointRequest request, Peer peer, Duration limit) {
-    return switch (request.send(peer.process().url(), limit)) {
-      case RequestOutcome.Unsent _ -> ObservedOutcome.REJECTED;
-      case RequestOutcome.Lost(var reason) -> {
-        count(reason);
+  private ObservedOutcome send(Request request, Peer peer, Duration limit) {
+    var response = peer.within(limit).send(request);
+    return switch (response.status()) {
+      case Response.UNSENT -> ObservedOutcome.REJECTED;
+      case Response.LOST -> {
+        count(response.text());
         yield ObservedOutcome.UNKNOWN;
       }
-      case RequestOutcome.Responded given when given.status() == 200 ->
-          given.result().path("status").asText().equals("completed")
+      case 200 ->
+          response.result().path("status").asText().equals("completed")
               ? ObservedOutcome.APPLIED
               : ObservedOutcome.LOGGED;
-      case RequestOutcome.Responded(int status, var text) -> classifyError(status, text);
+      default -> classifyError(response.status(), response.text());
     };
   }
 
@@ -272,14 +250,12 @@ final class HistoryClients implements AutoCloseable {
 
   private void count(String response) {
     var form = response.replaceAll("\"time\":[0-9.e-]+", "").replaceAll("[0-9]{5,}", "N");
-    rejections.computeIfAbsent(form, _ -> new AtomicLong()).incrementAndGet();
+    rejections.merge(form, 1L, Long::sum);
   }
 
   /** Returns the most frequent errors, one per line. */
   String commonRejections() {
-    var counted = new HashMap<String, Long>();
-    rejections.forEach((form, count) -> counted.put(form, count.get()));
-    return counted.entrySet().stream()
+    return rejections.entrySet().stream()
         .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder()))
         .limit(8)
         .map(entry -> "  %d x %s".formatted(entry.getValue(), entry.getKey()))
@@ -289,17 +265,6 @@ final class HistoryClients implements AutoCloseable {
   /** Stops the clients and waits for their current requests. */
   @Override
   public void close() {
-    stopped = true;
-    for (var thread : threads) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException(e);
-      }
-    }
-    if (!failures.isEmpty()) {
-      throw new IllegalStateException("a client failed", failures.peek());
-    }
+    workers.close();
   }
 }

@@ -3,7 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
-import io.sampo.peers.Clusters;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.nio.file.Path;
@@ -14,7 +14,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,18 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 @Tag("extended")
-class HistoryFaultTest {
+class HistoryFaultTest extends ClusterTestBase {
   private static final Duration LENGTH = Duration.ofSeconds(15);
 
   /** A round shows a violation only if it isolates a shard's leader for long enough. */
   private static final int MAX_UNFENCED_ROUNDS = 8;
 
-  @RegisterExtension final Clusters clusters = new Clusters();
-
   private final long seed = Long.getLong("seed", 20_261L);
 
   @Test
-  void threePeersLoseNoWriteAndResurrectNoPoint() throws InterruptedException {
+  void threePeersLoseNoWriteAndResurrectNoPoint() {
     var cluster = clusters.sharedCuttable();
     assertThat(round(cluster, 3, 3, 2))
         .as("rerun with -Dseed=%d", seed)
@@ -43,9 +40,8 @@ class HistoryFaultTest {
 
   @Test
   @Tag("long")
-  void threePeersLoseNothingWhateverAWriteWaitsFor() throws InterruptedException {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+  void threePeersLoseNothingWhateverAWriteWaitsFor() {
+    var cluster = clusters.cuttable(3).start();
     var reports = new ArrayList<RoundReport>();
     reports.add(round(cluster, 0, 2, 1));
     reports.add(round(cluster, 1, 2, 2));
@@ -55,9 +51,8 @@ class HistoryFaultTest {
 
   @Test
   @Tag("long")
-  void fivePeersLoseNoWriteAndResurrectNoPoint() throws InterruptedException {
-    var cluster = clusters.cuttable(5);
-    cluster.start();
+  void fivePeersLoseNoWriteAndResurrectNoPoint() {
+    var cluster = clusters.cuttable(5).start();
     var reports = new ArrayList<RoundReport>();
     reports.add(round(cluster, 0, 2, 1));
     reports.add(round(cluster, 1, 3, 2));
@@ -68,15 +63,14 @@ class HistoryFaultTest {
   @Test
   @Tag("long")
   @Timeout(1800)
-  void linearizableCollectionPassesPorcupineUnderAllFaults(@TempDir Path backups)
-      throws InterruptedException {
+  void linearizableCollectionPassesPorcupineUnderAllFaults(@TempDir Path backups) {
     var cluster = clusters.cuttable(3);
     cluster.peers().forEach(Peer::installClock);
-    cluster.peers().forEach(peer -> peer.set("storage.snapshots_path", backups.toString()));
+    cluster.set("storage.snapshots_path", backups.toString());
     cluster.start();
     for (int copies = 2; copies <= 3; copies++) {
       var settings =
-          RoundSettings.drawn(seed + copies, LENGTH.multipliedBy(2), Nemesis.FAULTS)
+          RoundSettings.drawn(seed + copies, LENGTH.multipliedBy(2), ClusterFault.SPARING_DISKS)
               .asLinearizable();
       var report =
           HistoryRound.operated(cluster, settings.copies(copies, copies - 1), Optional.empty());
@@ -87,7 +81,7 @@ class HistoryFaultTest {
 
   @Test
   @Tag("long")
-  void porcupineFindsAViolationWithoutFencing() throws InterruptedException {
+  void porcupineFindsAViolationWithoutFencing() {
     var cluster = clusters.cuttable(3);
     cluster.peers().forEach(peer -> peer.addJavaOption(HistoryRound.WITHOUT_FENCING));
     cluster.start();
@@ -107,12 +101,12 @@ class HistoryFaultTest {
     assertThat(Porcupine.go("test", ".")).startsWith("ok");
   }
 
-  private RoundReport round(LocalCluster cluster, int number, int copies, int factor)
-      throws InterruptedException {
+  private RoundReport round(LocalCluster cluster, int number, int copies, int factor) {
     var report =
         HistoryRound.run(
             cluster,
-            RoundSettings.drawn(seed + number, LENGTH, Nemesis.FAULTS).copies(copies, factor));
+            RoundSettings.drawn(seed + number, LENGTH, ClusterFault.SPARING_DISKS)
+                .copies(copies, factor));
     System.out.println(report);
     return report;
   }

@@ -1,23 +1,27 @@
 package io.sampo.fault;
 
+import com.google.common.collect.Maps;
 import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.CollectionWriters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -25,17 +29,12 @@ import java.util.stream.LongStream;
  * Afterwards all replicas must recover, converge and be consistent with the recorded history.
  */
 final class HistoryRound {
-  /**
-   * Limits every wait. Only a hang reaches it, so verdicts do not depend on the machine's speed.
-   */
-  static final Duration HANG_LIMIT = Duration.ofMinutes(5);
 
   /** The JVM option with which peers ignore epochs and do not confirm reads. */
   static final String WITHOUT_FENCING = "-Dsampo.fencing=false";
 
   private static final List<Long> POINTS =
       LongStream.rangeClosed(1, Workload.POINTS).boxed().toList();
-  private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration METADATA_LIMIT = Duration.ofSeconds(5);
   private static final Duration METADATA_PAUSE = Duration.ofSeconds(1);
@@ -55,30 +54,21 @@ final class HistoryRound {
   private final ReplicatedCollection collection;
   private final RandomOperator operator;
   private final RandomClocks clocks;
-  private final History history;
+  private final History history = new History();
   private final long earlierEvictions;
   private final boolean hasHalves;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private final CollectionLedger collections = new CollectionLedger();
-  private int restored;
-  private int forks;
-  private int moments;
-  private Map<String, Integer> changeCounts = Map.of();
+  private final Map<String, Long> counts = new TreeMap<>();
 
-  /** The action that runs while the clients are active. */
-  interface Step {
-    void run() throws InterruptedException;
-  }
-
-  private HistoryRound(LocalCluster cluster, RoundSettings settings, History history) {
+  private HistoryRound(LocalCluster cluster, RoundSettings settings) {
     this.cluster = cluster;
     this.settings = settings;
-    this.history = history;
     this.earlierEvictions = countEvictions();
     this.hasHalves = cluster.peers().size() % 2 == 0;
     this.collection =
         settings.isUnset()
-            ? ReplicatedCollection.createUnset(cluster)
+            ? ReplicatedCollection.createUnset(cluster, settings.copies())
             : ReplicatedCollection.create(
                 cluster,
                 settings.shards(),
@@ -93,27 +83,28 @@ final class HistoryRound {
   }
 
   /** Runs a round on a healthy cluster. */
-  static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
-    var round = new HistoryRound(cluster, settings, new History());
+  static RoundReport run(LocalCluster cluster, RoundSettings settings) {
+    var round = new HistoryRound(cluster, settings);
     return round.run(cluster.peers(), round::injectFaults, () -> {});
   }
 
   /** Runs a round without any setting, in which clients also compete for {@link Claims}. */
-  static RoundReport unset(LocalCluster cluster, RoundSettings settings)
-      throws InterruptedException {
-    var round = new HistoryRound(cluster, settings, new History());
-    var claims = new Claims(cluster, settings.seed());
-    return round.run(
-        cluster.peers(),
+  static RoundReport unset(LocalCluster cluster, RoundSettings settings) {
+    var round = new HistoryRound(cluster, settings);
+    var claims = new Claims(cluster, settings.copies());
+    Runnable trouble =
         () -> {
-          try (claims) {
-            claims.start();
+          try (var workers = new Workers()) {
+            claims.start(workers, new Dice(settings.seed()));
             round.injectFaults();
           }
-        },
+        };
+    return round.run(
+        cluster.peers(),
+        trouble,
         () -> {
           round.wrong.addAll(claims.check());
-          round.changeCounts = Map.of("won_claim", claims.won());
+          round.count("won_claim", claims.won());
         });
   }
 
@@ -124,9 +115,9 @@ final class HistoryRound {
    *
    * @param leaving a peer that is drained and removed during the round
    */
-  static RoundReport operated(LocalCluster cluster, RoundSettings settings, Optional<Peer> leaving)
-      throws InterruptedException {
-    var round = new HistoryRound(cluster, settings, new History());
+  static RoundReport operated(
+      LocalCluster cluster, RoundSettings settings, Optional<Peer> leaving) {
+    var round = new HistoryRound(cluster, settings);
     var staying = new ArrayList<>(cluster.peers());
     leaving.ifPresent(staying::remove);
     leaving.ifPresent(round.operator::planDrain);
@@ -142,11 +133,11 @@ final class HistoryRound {
         () -> {
           round.checkCollections();
           round.checkChanges(changes, leaving.isPresent());
-          round.moments =
-              moments.restore(
-                  round.history, POINTS, round.clocks.jumps() == 0, leaving.isPresent());
+          boolean isTimed = round.clocks.jumps() == 0;
+          int restored = moments.restore(round.history, POINTS, isTimed, leaving.isPresent());
+          round.count(isTimed ? "restore_moment" : "restore_untimed_moment", restored);
           round.restoreEach(backups);
-          round.forks = tenant.check();
+          round.count("fork", tenant.check());
         });
   }
 
@@ -156,38 +147,29 @@ final class HistoryRound {
    */
   private void restoreEach(RoundBackups backups) {
     boolean timed = clocks.jumps() == 0;
+    int restored = 0;
     for (var backup : backups.finish()) {
-      var asked = cluster.peer(restored % cluster.peers().size());
+      var asked = cluster.peer(restored++ % cluster.peers().size());
       backups.restore(backup, asked);
       awaitWell();
-      var found = cluster.await("restored points", HANG_LIMIT, () -> read(asked, POINTS));
-      for (long point : POINTS) {
-        history.add(
-            new RecordedRead(
-                point,
-                Optional.ofNullable(found.get(point)),
-                timed ? backup.begin() : Long.MIN_VALUE,
-                timed ? backup.end() : System.nanoTime(),
-                false,
-                "backup " + backup.name()));
-      }
-      checkCount(POINTS);
+      var found = collection.awaitPoints(asked, POINTS);
+      long begin = timed ? backup.begin() : Long.MIN_VALUE;
+      long end = timed ? backup.end() : System.nanoTime();
+      history.add(POINTS, found, begin, end, false, "backup " + backup.name());
+      checkCount();
       backups.delete(backup);
-      restored++;
     }
+    count("restore_backup", restored);
   }
 
   /** Compares the collections on all peers with the acknowledged changes, and deletes them. */
   private void checkCollections() {
-    cluster.awaitHealth(HANG_LIMIT);
+    cluster.awaitHealth();
     collections
         .settle(cluster.awaitSameCollections())
         .forEach(text -> wrong.add(ConsistencyViolation.of(Kind.METADATA, text)));
     for (var name : collections.present()) {
-      cluster.awaitTrue(
-          "deletion of " + name,
-          HANG_LIMIT,
-          () -> cluster.peer(0).drop(name, METADATA_LIMIT).isOk());
+      cluster.awaitOk("deletion of " + name, () -> cluster.peer(0).drop(name, METADATA_LIMIT));
     }
   }
 
@@ -196,105 +178,93 @@ final class HistoryRound {
     // has ended its range.
     boolean hasEvicted = countEvictions() > earlierEvictions;
     wrong.addAll(changes.check(history, hasDrained || (hasEvicted && clocks.jumps() > 0)));
-    changeCounts = changes.counts();
+    changes.counts().forEach(this::count);
   }
 
   private long countEvictions() {
-    return cluster.peers().stream()
-        .flatMap(peer -> peer.process().output().lines())
-        .filter(line -> line.contains(EVICTION))
-        .count();
+    return cluster.logged(EVICTION).size();
   }
 
-  private void operate(RoundBackups backups, IdleTenant tenant, RoundChanges changes)
-      throws InterruptedException {
-    try (changes;
-        operator;
-        tenant;
-        var _ = CollectionWriters.start(cluster, collections, 1, METADATA_LIMIT, METADATA_PAUSE)) {
-      changes.start();
-      operator.start();
-      tenant.start();
+  private void operate(RoundBackups backups, IdleTenant tenant, RoundChanges changes) {
+    try (var workers = CollectionWriters.start(cluster, collections, 1, METADATA_PAUSE)) {
+      changes.start(workers);
+      operator.start(workers);
+      tenant.start(workers);
       injectFaults();
     }
     backups.suspend();
     operator.awaitDrain();
   }
 
-  private void injectFaults() throws InterruptedException {
-    try (clocks) {
-      clocks.start();
+  private void injectFaults() {
+    try (var workers = new Workers()) {
+      clocks.start(workers);
       nemesis.injectFaults(settings.length(), settings.openingFault());
+    } finally {
+      clocks.reset();
     }
   }
 
-  /**
-   * Runs a round with peers of release 0.2 and a custom disturbance, which must not partition the
-   * running peers.
-   */
-  static RoundReport run(LocalCluster cluster, RoundSettings settings, Step trouble)
-      throws InterruptedException {
-    return new HistoryRound(cluster, settings, History.ofRelease02())
-        .run(cluster.peers(), trouble, () -> {});
+  /** Runs a round with a custom disturbance, which must not partition the running peers. */
+  static RoundReport run(LocalCluster cluster, RoundSettings settings, Runnable trouble) {
+    return new HistoryRound(cluster, settings).run(cluster.peers(), trouble, () -> {});
   }
 
-  private RoundReport run(List<Peer> asked, Step trouble, Step afterwards)
-      throws InterruptedException {
-    var clients = HistoryClients.start(asked, collection.name(), settings, history);
+  private RoundReport run(List<Peer> asked, Runnable trouble, Runnable afterwards) {
+    var clients = new HistoryClients(asked, collection.name(), settings, history);
     try (clients) {
-      attempt(() -> {
-        if (settings.linearizable()) {
-          nemesis.killShardLeader();
-        }
-        trouble.run();
-        TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
-        long calm = System.nanoTime();
-        cluster.awaitTrue(
-            "writes through every peer", HANG_LIMIT, () -> clients.allWroteSince(calm));
-      });
+      attempt(() -> disturb(clients, trouble));
     }
-    var from = System.nanoTime();
-    attempt(this::awaitWell);
-    var recovery = Duration.ofNanos(System.nanoTime() - from);
-    attempt(this::readAll);
+    // Nothing recovers from the loss of a whole shard.
+    boolean mayRecover = wrong.stream().noneMatch(one -> one.kind() == Kind.LOST);
+    var recovery = mayRecover ? checkRecovery(afterwards) : Duration.ZERO;
     wrong.addAll(clients.violations());
+    var contradictions =
+        history.contradictions().stream().collect(Collectors.partitioningBy(this::isExcused));
+    wrong.addAll(contradictions.getOrDefault(false, List.of()));
+    collection.drop();
+    counts.putAll(operator.accepted());
+    history
+        .writes()
+        .forEach(write -> count("write_" + write.heard().name().toLowerCase(Locale.ROOT), 1));
+    count("read_point", history.reads().size());
+    count("read_failed", clients.failedReads());
+    count("change_collection", collections.count(Response.Verdict.ACKNOWLEDGED));
+    count("clock_jump", clocks.jumps());
+    int excused = contradictions.getOrDefault(true, List.of()).size();
+    var details = wrong.isEmpty() ? "" : told(clients);
+    return new RoundReport(
+        settings, nemesis.begun(), counts, nemesis.failovers(), recovery, excused, wrong, details);
+  }
+
+  private void disturb(HistoryClients clients, Runnable trouble) {
+    if (settings.linearizable()) {
+      nemesis.killShardLeader();
+    }
+    trouble.run();
+    Waits.pause(CALM);
+    long calm = System.nanoTime();
+    cluster.awaitTrue("writes through every peer", () -> clients.allWroteSince(calm));
+  }
+
+  /** Checks the settled cluster, and returns how long it took to settle. */
+  private Duration checkRecovery(Runnable afterwards) {
+    long from = System.nanoTime();
+    attempt(this::awaitWell);
+    var recovery = Waits.since(from);
+    attempt(this::readAll);
     if (settings.linearizable()) {
       wrong.addAll(Porcupine.check(history)); // before backups join the reads
     }
     attempt(afterwards);
     attempt(() -> clocks.awaitAgreement(cluster));
-    var commands = new TreeMap<>(operator.accepted());
-    commands.putAll(changeCounts);
-    int changed = collections.count(RequestOutcome.Verdict.ACKNOWLEDGED);
-    if (changed > 0) {
-      commands.put("change_collection", changed);
+    return recovery;
+  }
+
+  private void count(String what, long more) {
+    if (more > 0) {
+      counts.merge(what, more, Long::sum);
     }
-    if (restored > 0) {
-      commands.put("restore_backup", restored);
-    }
-    if (moments > 0) {
-      commands.put(clocks.jumps() == 0 ? "restore_moment" : "restore_untimed_moment", moments);
-    }
-    if (forks > 0) {
-      commands.put("fork", forks);
-    }
-    if (clocks.jumps() > 0) {
-      commands.put("clock_jump", clocks.jumps());
-    }
-    var contradictions = history.contradictions();
-    var excused = contradictions.stream().filter(this::isExcused).toList();
-    contradictions.stream().filter(one -> !isExcused(one)).forEach(wrong::add);
-    collection.drop();
-    return new RoundReport(
-        settings,
-        nemesis.begun(),
-        commands,
-        OperationCounts.of(history, clients.failedReads()),
-        nemesis.failovers(),
-        recovery,
-        excused.size(),
-        wrong,
-        wrong.isEmpty() ? "" : told(clients));
   }
 
   /**
@@ -334,139 +304,89 @@ final class HistoryRound {
         && nemesis.wasPartitioned(one.changed(), one.changed());
   }
 
-  private void attempt(Step step) throws InterruptedException {
+  private void attempt(Runnable step) {
+    attempt(Kind.NOT_WELL, step);
+  }
+
+  /** Records a step's failure as this kind of violation, unless it is a loss. */
+  private void attempt(Kind kind, Runnable step) {
     try {
       step.run();
     } catch (AssertionError | IllegalStateException e) {
-      wrong.add(ConsistencyViolation.of(Kind.NOT_WELL, String.valueOf(e.getMessage())));
+      boolean isLoss =
+          e instanceof Violation violation && violation.kind().equals(Kind.LOST.name());
+      wrong.add(ConsistencyViolation.of(isLoss ? Kind.LOST : kind, String.valueOf(e.getMessage())));
     }
   }
 
   private void awaitWell() {
-    cluster.awaitTrue(
-        "started peers",
-        HANG_LIMIT,
-        () -> cluster.peers().stream().allMatch(peer -> peer.isRunning() && peer.isReady()));
-    awaitTold(
-        Kind.NOT_WELL,
-        "active replicas",
-        HANG_LIMIT,
-        () -> cluster.peers().stream().allMatch(this::seesAllActive),
-        this::states);
-    awaitTold(
-        Kind.UNEQUAL,
-        "equal replicas",
-        HANG_LIMIT,
-        this::areEqual,
-        () -> collection.digests().toString());
-  }
-
-  /**
-   * Returns whether the peer sees all replicas as Active. An aborted move may leave one extra
-   * replica.
-   */
-  private boolean seesAllActive(Peer peer) {
-    return collection
-        .states(peer)
-        .filter(ReplicaStates::areActive)
-        .filter(states -> Collections.min(states.copies().values()) >= collection.copies())
-        .isPresent();
-  }
-
-  private boolean areEqual() {
-    var equal = new HashMap<Integer, Long>();
-    collection
-        .digests()
-        .forEach((shard, digests) ->
-            equal.put(shard, Set.copyOf(digests.values()).size() == 1 ? digests.size() : 0L));
-    return collection
-        .states(cluster.peer(0))
-        .filter(states -> states.copies().equals(equal))
-        .isPresent();
-  }
-
-  private void awaitTold(
-      Kind kind, String what, Duration limit, BooleanSupplier condition, Supplier<String> more) {
-    try {
-      cluster.awaitTrue(what, limit, condition);
-    } catch (AssertionError e) {
-      wrong.add(
-          ConsistencyViolation.of(kind, "no %s after %s%n%s".formatted(what, limit, more.get())));
+    for (var peer : cluster.peers()) {
+      cluster.awaitTrue("start of " + peer, () -> peer.isRunning() && peer.isReady());
     }
+    attempt(() ->
+        cluster.await(
+            "active replicas", this::layouts, all -> all.stream().allMatch(this::isComplete)));
+    attempt(
+        Kind.UNEQUAL, () -> cluster.await("equal replicas", collection::digests, this::areEqual));
   }
 
-  private String states() {
-    var lines = new ArrayList<String>();
-    cluster.peers().forEach(peer -> lines.add(peer + ": " + collection.states(peer)));
-    return String.join("\n", lines);
+  private List<Optional<Layout>> layouts() {
+    return cluster.peers().stream().map(collection::layout).toList();
+  }
+
+  /** Returns whether all replicas are Active. An aborted move may leave one extra replica. */
+  private boolean isComplete(Optional<Layout> layout) {
+    return layout
+        .filter(Layout::isActive)
+        .filter(all -> !all.replicas().isEmpty())
+        .filter(all ->
+            all.byShard().values().stream().allMatch(shard -> shard.size() >= collection.copies()))
+        .isPresent();
+  }
+
+  private boolean areEqual(Map<Integer, Map<String, String>> digests) {
+    var equal =
+        Maps.transformValues(
+            digests, ofShard -> Set.copyOf(ofShard.values()).size() == 1 ? ofShard.size() : 0);
+    return collection.shows(
+        cluster.peer(0),
+        layout -> equal.equals(Maps.transformValues(layout.byShard(), List::size)));
   }
 
   private void readAll() {
-
     for (var peer : cluster.peers()) {
-      last(peer, "asked", POINTS, () -> read(peer, POINTS));
-      last(
-          peer,
-          "scrolled",
-          POINTS,
-          () -> PointReads.scrolled(peer.process().url(), collection.name(), READ_LIMIT));
+      readLast(peer + ", asked", () -> collection.awaitPoints(peer, POINTS));
+      readLast(peer + ", scrolled", () -> cluster.await("scroll", () -> collection.scroll(peer)));
     }
-    checkCount(POINTS);
+    checkCount();
+  }
+
+  private void readLast(String where, Supplier<Map<Long, ExpectedPoint>> read) {
+    long begin = System.nanoTime();
+    var found = read.get();
+    history.add(POINTS, found, begin, System.nanoTime(), true, where);
   }
 
   /**
    * Checks the point count, because reads by id and scrolls would hide a point that is duplicated
    * in two shards.
    */
-  private void checkCount(List<Long> points) {
-    int found = cluster.await("points", HANG_LIMIT, () -> read(cluster.peer(0), points)).size();
-    var counted =
-        cluster.await(
-            "a count",
-            HANG_LIMIT,
-            () -> Optional.of(collection.count(cluster.peer(0))).filter(RequestOutcome::isOk));
-    if (!(counted instanceof RequestOutcome.Responded given)
-        || given.result().path("count").asInt(-1) != found) {
-      wrong.add(
-          ConsistencyViolation.of(
-              Kind.UNEQUAL, "%d points are counted as %s".formatted(found, counted)));
+  private void checkCount() {
+    int found = collection.awaitPoints(cluster.peer(0), POINTS).size();
+    var counted = cluster.awaitOk("a count", () -> collection.count(cluster.peer(0)));
+    if (counted.path("count").asInt(-1) != found) {
+      wrong.add(ConsistencyViolation.of(Kind.UNEQUAL, found + " points are counted as " + counted));
     }
   }
 
-  private Optional<Map<Long, ExpectedPoint>> read(Peer peer, List<Long> points) {
-    return PointReads.of(peer.process().url(), collection.name(), points, READ_LIMIT);
-  }
-
-  private void last(
-      Peer peer, String how, List<Long> points, Supplier<Optional<Map<Long, ExpectedPoint>>> read) {
-    long begin = System.nanoTime();
-    var found = cluster.await("answer of " + peer, HANG_LIMIT, read);
-    long end = System.nanoTime();
-    points.forEach(point ->
-        history.add(
-            new RecordedRead(
-                point,
-                Optional.ofNullable(found.get(point)),
-                begin,
-                end,
-                true,
-                peer + ", " + how)));
-  }
-
   private String told(HistoryClients clients) {
-    var text = new StringBuilder();
-    text.append("faults:\n").append(nemesis.log()).append('\n');
-    text.append("clocks:\n").append(clocks.log()).append('\n');
-    text.append("not done:\n").append(clients.commonRejections()).append('\n');
-    wrong.stream()
-        .filter(one -> one.point() >= 0)
-        .limit(TOLD)
-        .forEach(one ->
-            text.append("---- ")
-                .append(one)
-                .append('\n')
-                .append(history.of(one.point(), one.at()))
-                .append('\n'));
+    var text =
+        new StringBuilder(
+            "faults:%n%s%nclocks:%n%s%nnot done:%n%s%n"
+                .formatted(nemesis.log(), clocks.log(), clients.commonRejections()));
+    for (var one : wrong.stream().filter(it -> it.point() >= 0).limit(TOLD).toList()) {
+      text.append("---- %s%n%s%n".formatted(one, history.of(one.point(), one.at())));
+    }
     return text.toString();
   }
 }

@@ -2,56 +2,50 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Response;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import io.sampo.peers.SmallDisk;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests operations beside a hung disk. Uses file systems of its own, which only root can mount. */
 @Timeout(600)
 @Tag("long")
-class HungDiskFaultTest {
+class HungDiskFaultTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final String POINT = "{\"points\": [{\"id\": 1, \"vector\": [1, 2]}]}";
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+  private static final String POINT = "{'points': [{'id': 1, 'vector': [1, 2]}]}";
 
   @Test
-  void aHungDiskOnEitherSiteRejectsASwitchoverForGood() throws Exception {
-    try (var east = clusters.direct(1);
-        var west = clusters.direct(1)) {
-      var primary = east.peer(0);
-      var standby = west.peer(0);
-      start(primary, standby);
-      start(standby, primary);
-      primary.call(
-          "PUT", "/collections/c", "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}", LIMIT);
-      standby.call("PUT", "/standby", "{\"remote\": \"other\"}", LIMIT);
-      awaitFollowing(west);
+  void aHungDiskOnEitherSiteRejectsASwitchoverForGood() {
+    var east = clusters.direct(1);
+    var west = clusters.direct(1);
+    var primary = east.peer(0);
+    var standby = west.peer(0);
+    start(primary, standby);
+    start(standby, primary);
+    primary.call("PUT", "/collections/c", "{'vectors': {'size': 2, 'distance': 'Dot'}}");
+    standby.call("PUT", "/standby", "{'remote': 'other'}");
+    awaitFollowing(west);
 
-      hang(
-          west,
-          () -> {
-            assertNamesDisk(send(standby, "POST", "/standby/switchover", "{}"), 400);
-            assertNamesDisk(send(standby, "POST", "/standby/promote", "{}"), 400);
-            assertNamesDisk(send(standby, "POST", "/collections/c/snapshots", ""), 503);
-          });
-      awaitFollowing(west);
-      hang(east, () -> assertNamesDisk(send(standby, "POST", "/standby/switchover", "{}"), 400));
-      awaitFollowing(west);
+    hang(
+        west,
+        () -> {
+          assertNamesDisk(standby.post("/standby/switchover", "{}"), 400);
+          assertNamesDisk(standby.post("/standby/promote", "{}"), 400);
+          assertNamesDisk(standby.post("/collections/c/snapshots", ""), 503);
+        });
+    awaitFollowing(west);
+    hang(east, () -> assertNamesDisk(standby.post("/standby/switchover", "{}"), 400));
+    awaitFollowing(west);
 
-      assertThat(upsert(primary)).isEqualTo(200);
-      assertThat(upsert(standby)).isEqualTo(403);
-      assertThat(send(standby, "POST", "/standby/switchover", "{}").status()).isEqualTo(200);
-      assertThat(upsert(standby)).isEqualTo(200);
-    }
+    assertThat(upsert(primary)).isEqualTo(200);
+    assertThat(upsert(standby)).isEqualTo(403);
+    assertThat(standby.post("/standby/switchover", "{}").status()).isEqualTo(200);
+    assertThat(upsert(standby)).isEqualTo(200);
   }
 
   private static void start(Peer node, Peer other) {
@@ -67,33 +61,27 @@ class HungDiskFaultTest {
     var disk = node.disk().orElseThrow();
     disk.freeze();
     try {
-      site.awaitTrue("a hung disk", LIMIT, () -> shows(node, "/issues", "DISK_STALLED"));
+      site.awaitTrue("a hung disk", () -> shows(node, "/issues", "DISK_STALLED"));
       checks.run();
     } finally {
       disk.thaw();
     }
-    site.awaitTrue("a working disk", LIMIT, () -> !shows(node, "/issues", "DISK_STALLED"));
+    site.awaitTrue("a working disk", () -> !shows(node, "/issues", "DISK_STALLED"));
   }
 
   private static void awaitFollowing(LocalCluster site) {
-    site.awaitTrue("a follower", LIMIT, () -> shows(site.peer(0), "/standby", "\"following\""));
+    site.awaitTrue("a follower", () -> shows(site.peer(0), "/standby", "\"following\""));
   }
 
   private static boolean shows(Peer node, String path, String text) {
-    return send(node, "GET", path, "").text().contains(text);
+    return node.get(path).requireArrival().text().contains(text);
   }
 
   private static int upsert(Peer node) {
-    return send(node, "PUT", "/collections/c/points?wait=true", POINT).status();
+    return node.put("/collections/c/points?wait=true", POINT).status();
   }
 
-  private static RequestOutcome.Responded send(Peer node, String method, String path, String body) {
-    var outcome = node.send(method, path, Optional.of(body), LIMIT);
-    assertThat(outcome).as(path).isInstanceOf(RequestOutcome.Responded.class);
-    return (RequestOutcome.Responded) outcome;
-  }
-
-  private static void assertNamesDisk(RequestOutcome.Responded response, int status) {
+  private static void assertNamesDisk(Response response, int status) {
     assertThat(response.text()).containsPattern("disk of peer \\d+ hangs");
     assertThat(response.status()).isEqualTo(status);
   }

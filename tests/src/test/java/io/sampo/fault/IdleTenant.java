@@ -2,36 +2,33 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Request;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A second collection of a round, which is written so rarely that its replicas close. Every second
  * point has expired when it is written. It is forked now and then, regardless of ongoing faults.
  */
-final class IdleTenant implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(5);
-  private static final Duration HANG_LIMIT = HistoryRound.HANG_LIMIT;
-  private static final int MAX_PAUSE_MILLIS = 5_000;
+final class IdleTenant {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
   private static final int MAX_FORKS = 3;
   private static final String METADATA =
-      "{\"sampo_consistency\": \"linearizable\", \"sampo_expiry\": {\"field\": \"at\", \"after_sec\": 3600}}";
+      "{'sampo_consistency': 'linearizable', 'sampo_expiry': {'field': 'at', 'after_sec': 3600}}";
 
   private final ReplicatedCollection collection;
   private final List<Peer> peers;
-  private final Random random;
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::work, "tenant");
+  private final Dice dice;
   private final List<Fork> forks = new ArrayList<>();
   private final Set<Long> acknowledged = new HashSet<>();
   private long lastId;
@@ -47,7 +44,7 @@ final class IdleTenant implements AutoCloseable {
   private IdleTenant(ReplicatedCollection collection, List<Peer> peers, long seed) {
     this.collection = collection;
     this.peers = List.copyOf(peers);
-    this.random = new Random(seed * 7_919L);
+    this.dice = new Dice(seed * 7_919L);
   }
 
   /** Creates the collection; {@code peers} receive the requests. */
@@ -55,44 +52,35 @@ final class IdleTenant implements AutoCloseable {
     return new IdleTenant(ReplicatedCollection.create(cluster, 2, 2, 1, METADATA), peers, seed);
   }
 
-  void start() {
-    thread.start();
-  }
-
-  private void work() {
-    try {
-      do {
-        var peer = peers.get(random.nextInt(peers.size()));
-        write(peer);
-        if (forks.size() < MAX_FORKS && random.nextInt(3) == 0) {
-          fork(peer);
-        }
-      } while (!over.await(random.nextInt(MAX_PAUSE_MILLIS), TimeUnit.MILLISECONDS));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+  void start(Workers workers) {
+    workers.repeat(_ -> {
+      var peer = dice.pick(peers).within(LIMIT);
+      write(peer);
+      if (forks.size() < MAX_FORKS && dice.oneIn(3)) {
+        fork(peer);
+      }
+      return dice.upTo(MAX_PAUSE);
+    });
   }
 
   /** Writes an odd point that has expired, and an even one that outlasts any jump of a clock. */
-  private void write(Peer peer) {
+  private void write(Rest peer) {
     lastId += 2;
-    var points =
-        "{\"points\": [%s, %s]}".formatted(point(lastId - 1, "2001"), point(lastId, "2201"));
-    if (peer.send("PUT", path(collection.name()) + "/points?wait=true", Optional.of(points), LIMIT)
-        .isOk()) {
+    var points = "{'points': [%s, %s]}".formatted(point(lastId - 1, "2001"), point(lastId, "2201"));
+    if (peer.put(path(collection.name()) + "/points?wait=true", points).isOk()) {
       acknowledged.add(lastId);
     }
   }
 
   private static String point(long id, String year) {
-    return "{\"id\": %d, \"vector\": %s, \"payload\": {\"at\": \"%s-01-01T00:00:00Z\"}}"
+    return "{'id': %d, 'vector': %s, 'payload': {'at': '%s-01-01T00:00:00Z'}}"
         .formatted(id, PointReads.vector(id), year);
   }
 
-  private void fork(Peer peer) {
+  private void fork(Rest peer) {
     var name = collection.name() + "-fork-" + forks.size();
-    var body = "{\"metadata\": {\"sampo_fork_of\": \"%s\"}}".formatted(collection.name());
-    boolean succeeded = peer.send("PUT", path(name), Optional.of(body), LIMIT).isOk();
+    var body = "{'metadata': {'sampo_fork_of': '%s'}}".formatted(collection.name());
+    boolean succeeded = peer.put(path(name), body).isOk();
     forks.add(
         new Fork(name, succeeded, Set.copyOf(acknowledged), succeeded ? lastId : Long.MAX_VALUE));
   }
@@ -110,17 +98,8 @@ final class IdleTenant implements AutoCloseable {
   /** Returns false if the collection does not exist, which only a failed request permits. */
   private boolean check(Fork fork) {
     var cluster = collection.cluster();
-    var scroll = Optional.of("{\"limit\": 10000, \"with_payload\": false}");
-    var response =
-        cluster.await(
-            "the points of " + fork.name(),
-            HANG_LIMIT,
-            () ->
-                peers.getFirst().send("POST", path(fork.name()) + "/points/scroll", scroll, LIMIT)
-                            instanceof RequestOutcome.Responded given
-                        && (given.isOk() || given.status() == 404)
-                    ? Optional.of(given)
-                    : Optional.empty());
+    var scroll = Request.of("POST", path(fork.name()) + "/points/scroll", "{'limit': 10000}");
+    var response = cluster.insist(peers.getFirst(), scroll).require(200, 404);
     if (!response.isOk()) {
       assertThat(fork.succeeded()).as("%s is missing", fork.name()).isFalse();
       return false;
@@ -130,13 +109,13 @@ final class IdleTenant implements AutoCloseable {
         .as("the points of %s", fork.name())
         .containsAll(fork.required())
         .allMatch(id -> id % 2 == 0 && id <= fork.lastId());
-    cluster.awaitTrue("equal replicas of " + fork.name(), HANG_LIMIT, () -> areEqual(fork.name()));
-    peers.getFirst().drop(fork.name(), HANG_LIMIT);
+    cluster.awaitTrue("equal replicas of " + fork.name(), () -> areEqual(fork.name()));
+    peers.getFirst().drop(fork.name(), Waits.LIMIT);
     return true;
   }
 
   private boolean areEqual(String name) {
-    var digests = ReplicaStates.digests(collection.cluster().running(), name);
+    var digests = new ReplicatedCollection(collection.cluster(), name, 0, 0).digests();
     return digests.size() == collection.shards()
         && digests.values().stream()
             .allMatch(ofShard ->
@@ -145,15 +124,5 @@ final class IdleTenant implements AutoCloseable {
 
   private static String path(String collection) {
     return "/collections/" + collection;
-  }
-
-  @Override
-  public void close() {
-    over.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -2,26 +2,21 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Response.Verdict;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.CollectionWriters;
-import io.sampo.peers.LocalCluster;
-import io.sampo.peers.RequestOutcome.Verdict;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the temporary or permanent loss of the leader or of the coordinator's host. */
 @Timeout(240)
-class LeaderFaultTest {
+class LeaderFaultTest extends ClusterTestBase {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-  private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
   private static final int CLIENTS = 3;
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   @Tag("long")
@@ -34,38 +29,37 @@ class LeaderFaultTest {
     assertThat(survivor.create("meanwhile", READY_LIMIT)).matches(a -> a.isOk());
     cluster.awaitHealth();
 
-    leader.start(READY_LIMIT);
+    leader.start();
     cluster.awaitHealth();
-    assertThat(LocalCluster.lists(leader, "meanwhile")).isTrue();
+    assertThat(leader.lists("meanwhile")).isTrue();
   }
 
   @Test
   @Tag("long")
-  void aLeaderThatIsPausedForASecondIsBackAtOnce() throws InterruptedException {
+  void aLeaderThatIsPausedForASecondIsBackAtOnce() {
     pauseOfTheLeader(Duration.ofSeconds(1));
   }
 
   @Test
   @Tag("long")
-  void aLeaderThatIsPausedForTenSecondsFollowsTheNextOne() throws InterruptedException {
+  void aLeaderThatIsPausedForTenSecondsFollowsTheNextOne() {
     pauseOfTheLeader(Duration.ofSeconds(10));
   }
 
   @Test
   @Tag("long")
-  void aLeaderThatIsPausedForAMinuteFollowsTheNextOne() throws InterruptedException {
+  void aLeaderThatIsPausedForAMinuteFollowsTheNextOne() {
     pauseOfTheLeader(Duration.ofSeconds(60));
   }
 
-  private void pauseOfTheLeader(Duration length) throws InterruptedException {
-    var cluster = clusters.direct(3);
-    cluster.start();
+  private void pauseOfTheLeader(Duration length) {
+    var cluster = clusters.started(3);
     var ledger = new CollectionLedger();
     var leader = cluster.leader();
 
-    try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
+    try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, Duration.ZERO)) {
       leader.pause();
-      TimeUnit.MILLISECONDS.sleep(length.toMillis());
+      Waits.pause(length);
       leader.resume();
     }
 
@@ -77,22 +71,19 @@ class LeaderFaultTest {
   @Tag("long")
   @Timeout(900)
   void acknowledgedCommandsSurviveTheCoordinatorsHostAndRejectedOnesDoNotAppear() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var ledger = new CollectionLedger();
 
     for (int round = 0; round < 5; round++) {
       var host = cluster.coordinatorsHost();
-      try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
+      try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, Duration.ZERO)) {
         var before = ledger.count(Verdict.ACKNOWLEDGED);
         cluster.awaitTrue(
-            "commands under way",
-            READY_LIMIT,
-            () -> ledger.count(Verdict.ACKNOWLEDGED) > before + CLIENTS);
+            "commands under way", () -> ledger.count(Verdict.ACKNOWLEDGED) > before + CLIENTS);
         host.kill();
         cluster.awaitHealth();
       }
-      host.start(READY_LIMIT);
+      host.start();
       cluster.awaitHealth();
       assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
     }

@@ -15,7 +15,6 @@ import java.util.List;
  * paused listener. The conditions take turns on one cluster, so that drift affects all alike.
  */
 public final class ListenerBench {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration ONE_WAY_DELAY = Duration.ofMillis(100);
   private static final int WARM_UP_WRITES = 6_000;
   private static final int TURNS = 5;
@@ -49,9 +48,7 @@ public final class ListenerBench {
   private void run() {
     listener.set("storage.node_type", "Listener");
     cluster.start();
-    if (!collection.ask(cluster.peer(0), 2, LIMIT).isOk()) {
-      throw new IllegalStateException("cannot create the collection");
-    }
+    cluster.peer(0).send(collection.creation(2, "null").patient()).require(200);
     write(WARM_UP_WRITES);
     var latencies = new EnumMap<Condition, List<Long>>(Condition.class);
     for (int turn = 0; turn < TURNS; turn++) {
@@ -74,7 +71,6 @@ public final class ListenerBench {
   private List<Long> measure(Condition condition) {
     cluster.awaitTrue(
         "a listener that has caught up",
-        LIMIT,
         () -> ReplicatedCollection.areEqual(collection.digests(), 1, 3));
     switch (condition) {
       case HEALTHY -> {}
@@ -93,11 +89,8 @@ public final class ListenerBench {
     var nanos = new ArrayList<Long>();
     for (int i = 0; i < count; i++) {
       long from = System.nanoTime();
-      var response = collection.upsert(cluster.peer(0), ++written % 1_000, written, "weak");
+      collection.write(cluster.peer(0), ++written % 1_000, written);
       nanos.add(System.nanoTime() - from);
-      if (!response.isOk()) {
-        throw new IllegalStateException(response.toString());
-      }
     }
     return nanos;
   }

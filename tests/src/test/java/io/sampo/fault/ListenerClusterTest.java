@@ -2,27 +2,22 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Layout;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests two normal peers and a listener, which has founded the cluster and so leads it at first.
  */
 @Tag("long")
 @Timeout(600)
-class ListenerClusterTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
+class ListenerClusterTest extends ClusterTestBase {
   private static final int POINTS = 40;
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void aListenerFailsNoRequestAndKeepsAWholeCopy() {
@@ -31,9 +26,9 @@ class ListenerClusterTest {
     var normal = cluster.peer(1);
     listener.set("storage.node_type", "Listener");
     cluster.start();
-    cluster.awaitTrue("a normal leader", SOON, () -> !cluster.leader().equals(listener));
+    cluster.awaitTrue("a normal leader", () -> !cluster.leader().equals(listener));
     var plain = create(cluster, "null");
-    var linearizable = create(cluster, "{\"sampo_consistency\": \"linearizable\"}");
+    var linearizable = create(cluster, "{'sampo_consistency': 'linearizable'}");
     var collections = List.of(plain, linearizable);
     collections.forEach(collection -> fill(collection, normal, 1));
     awaitLag(cluster, normal, 0);
@@ -45,62 +40,41 @@ class ListenerClusterTest {
       normal.call(
           "POST",
           "/collections/%s/points/scroll?consistency=all".formatted(collection.name()),
-          "{}",
-          SOON);
+          "{}");
     }
     awaitLag(cluster, normal, 2 * POINTS);
-    assertThat(plain.states(normal).orElseThrow().remote().values())
+    assertThat(plain.layout(normal).orElseThrow().replicas())
+        .map(Layout.Replica::state)
         .containsOnly("Active", "Listener");
     listener.resume();
     collections.forEach(collection -> awaitWholeCopy(collection, listener, 2));
 
     listener.kill();
-    normal.call(
-        "POST",
-        "/collections/%s/cluster".formatted(plain.name()),
-        "{\"start_resharding\": {\"shard_number\": 4}}",
-        SOON);
+    plain.command(normal, "start_resharding", "{'shard_number': 4}").require(200);
     cluster.awaitTrue(
-        "the end of the resharding",
-        SOON,
-        () -> plain.states(normal).filter(states -> !states.reshards()).isPresent());
+        "the end of the resharding", () -> plain.shows(normal, layout -> !layout.resharding()));
     fill(plain, normal, 3);
-    listener.start(SOON);
+    listener.start();
     awaitWholeCopy(plain, listener, 4);
   }
 
   private static ReplicatedCollection create(LocalCluster cluster, String metadata) {
     var collection = new ReplicatedCollection(cluster, cluster.newName(), 2, 2);
-    cluster
-        .peer(1)
-        .call(
-            "PUT",
-            "/collections/" + collection.name() + "?timeout=90",
-            """
-            {"vectors": {"size": %d, "distance": "Euclid"}, "shard_number": 2,
-             "replication_factor": 2, "write_consistency_factor": 2, "metadata": %s}\
-            """
-                .formatted(PointReads.DIMENSION, metadata),
-            SOON);
+    cluster.peer(1).send(collection.creation(2, metadata).patient()).require(200);
     return collection;
   }
 
   private static void fill(ReplicatedCollection collection, Peer peer, long number) {
     for (int point = 1; point <= POINTS; point++) {
-      var response = collection.upsert(peer, point, number, "strong");
-      assertThat(response.isOk()).as(response.toString()).isTrue();
+      collection.upsert(peer, point, number, "strong").require(200);
     }
   }
 
   private static void awaitLag(LocalCluster cluster, Peer peer, long operations) {
-    cluster.awaitTrue(
+    cluster.await(
         "a lag of " + operations,
-        SOON,
-        () ->
-            Optional.ofNullable(
-                    peer.call("GET", "/cluster/overview", "", SOON).findValue("lag_operations"))
-                .filter(lag -> lag.asLong() == operations)
-                .isPresent());
+        () -> peer.read("/cluster/overview").findPath("lag_operations"),
+        lag -> lag.asLong(-1) == operations);
   }
 
   private static void awaitWholeCopy(ReplicatedCollection collection, Peer listener, int shards) {
@@ -108,13 +82,11 @@ class ListenerClusterTest {
         .cluster()
         .awaitTrue(
             "a whole copy of " + collection.name(),
-            SOON,
             () ->
                 ReplicatedCollection.areEqual(collection.digests(), shards, 3)
-                    && collection
-                        .states(listener)
-                        .filter(
-                            states -> states.local().values().stream().allMatch("Listener"::equals))
-                        .isPresent());
+                    && collection.replicasOn(listener).stream()
+                            .filter(one -> one.state().equals("Listener"))
+                            .count()
+                        == shards);
   }
 }

@@ -2,8 +2,8 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Patience;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -13,12 +13,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A peer with thousands of closed replicas returns after a change of their collection. */
 @Tag("long")
 @Timeout(3600)
-class ManyKeysClusterTest {
+class ManyKeysClusterTest extends ClusterTestBase {
   private static final int KEYS = 10_000;
 
   /** Every so many keys has a point, and gets requests. */
@@ -28,51 +27,50 @@ class ManyKeysClusterTest {
   private static final Duration LIMIT = Duration.ofMinutes(20);
   private static final String COLLECTION = "/collections/tenants";
 
-  @RegisterExtension final Clusters clusters = new Clusters();
-
   @Test
   void returningPeerCatchesUpWithoutFailingARequest() {
     var cluster = clusters.direct(3);
-    cluster.peers().forEach(peer -> peer.set("storage.residency.idle_sec", "2"));
+    cluster.set("storage.residency.idle_sec", "2");
     cluster.start();
     var first = cluster.peer(0);
     var absent = cluster.peer(2);
     fill(first);
-    cluster.awaitTrue(
-        "closed replicas",
-        LIMIT,
-        () -> absent.get("/metrics").toString().contains("sampo_replicas_open 0"));
+    Patience.alert(LIMIT)
+        .require(
+            "not in time",
+            "closed replicas",
+            () -> absent.get("/metrics").toString().contains("sampo_replicas_open 0"));
     absent.terminate();
 
-    send(first, "DELETE", "/vectors/image?wait=false", "");
-    send(
-        first,
+    first.call("DELETE", COLLECTION + "/vectors/image?wait=false", "");
+    first.call(
         "PUT",
-        "/index?wait=false",
-        "{\"field_name\": \"rank\", \"field_schema\": \"integer\"}");
-    absent.start(LIMIT);
+        COLLECTION + "/index?wait=false",
+        "{'field_name': 'rank', 'field_schema': 'integer'}");
+    absent.launch();
+    absent.process().awaitReady(LIMIT);
 
     assertThat(status(absent)).as("while its replicas are outdated").isEqualTo("yellow");
     var round = new AtomicInteger();
-    cluster.awaitTrue(
-        "a green collection",
-        LIMIT,
-        () -> {
-          for (int i = 0; i < 20; i++) {
-            use(cluster.peer(i % 3), round.getAndIncrement() * USED_EVERY % KEYS);
-          }
-          return round.get() % 200 == 0 && status(first).equals("green");
-        });
+    Patience.alert(LIMIT)
+        .require(
+            "not in time",
+            "a green collection",
+            () -> {
+              for (int i = 0; i < 20; i++) {
+                use(cluster.peer(i % 3), round.getAndIncrement() * USED_EVERY % KEYS);
+              }
+              return round.get() % 200 == 0 && status(first).equals("green");
+            });
     assertThat(status(absent)).isEqualTo("green");
   }
 
   private static void fill(Peer peer) {
-    var vector = "{\"size\": 1, \"distance\": \"Dot\"}";
-    send(
-        peer,
+    var vector = "{'size': 1, 'distance': 'Dot'}";
+    peer.call(
         "PUT",
-        "",
-        "{\"vectors\": {\"text\": %s, \"image\": %s}, \"sharding_method\": \"custom\", \"shard_number\": 1, \"replication_factor\": 2}"
+        COLLECTION,
+        "{'vectors': {'text': %s, 'image': %s}, 'sharding_method': 'custom', 'shard_number': 1, 'replication_factor': 2}"
             .formatted(vector, vector));
     try (var clients = Executors.newFixedThreadPool(CLIENTS)) {
       IntStream.range(0, KEYS)
@@ -83,18 +81,15 @@ class ManyKeysClusterTest {
   }
 
   private static void create(Peer peer, int key) {
-    send(
-        peer,
+    peer.call(
         "PUT",
-        "/shards",
-        "{\"shard_key\": %d, \"replication_factor\": 2, \"initial_state\": \"Active\"}"
-            .formatted(key));
+        COLLECTION + "/shards",
+        "{'shard_key': %d, 'replication_factor': 2, 'initial_state': 'Active'}".formatted(key));
     if (key % USED_EVERY == 0) {
-      send(
-          peer,
+      peer.call(
           "PUT",
-          "/points?wait=true",
-          "{\"shard_key\": %d, \"points\": [{\"id\": 1, \"vector\": {\"text\": [1], \"image\": [2]}, \"payload\": {\"rank\": 1}}]}"
+          COLLECTION + "/points?wait=true",
+          "{'shard_key': %d, 'points': [{'id': 1, 'vector': {'text': [1], 'image': [2]}, 'payload': {'rank': 1}}]}"
               .formatted(key));
     }
   }
@@ -102,24 +97,18 @@ class ManyKeysClusterTest {
   /** Sends a read that needs the new index and would show the deleted vector, and a write. */
   private static void use(Peer peer, int key) {
     var points =
-        send(
-            peer,
+        peer.call(
             "POST",
-            "/points/scroll",
-            "{\"shard_key\": %d, \"order_by\": \"rank\", \"with_vector\": true}".formatted(key));
+            COLLECTION + "/points/scroll",
+            "{'shard_key': %d, 'order_by': 'rank', 'with_vector': true}".formatted(key));
     assertThat(points.at("/points/0/vector").fieldNames()).toIterable().containsExactly("text");
-    send(
-        peer,
+    peer.call(
         "POST",
-        "/points/payload?wait=true",
-        "{\"shard_key\": %d, \"points\": [1], \"payload\": {\"seen\": true}}".formatted(key));
+        COLLECTION + "/points/payload?wait=true",
+        "{'shard_key': %d, 'points': [1], 'payload': {'seen': true}}".formatted(key));
   }
 
   private static String status(Peer peer) {
-    return send(peer, "GET", "", "").path("status").asText();
-  }
-
-  private static JsonNode send(Peer peer, String method, String path, String body) {
-    return peer.call(method, COLLECTION + path, body, Duration.ofMinutes(1));
+    return peer.read(COLLECTION).path("status").asText();
   }
 }

@@ -3,27 +3,20 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.peers.Clusters;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests peers that join, change address, leave or are denied admission. */
 @Timeout(180)
 @Tag("extended")
-class MembershipClusterTest {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+class MembershipClusterTest extends ClusterTestBase {
   private static final int REJECTED_JOIN = 101;
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void aTerminatedPeerExitsWithZeroAndRejoins() {
@@ -34,35 +27,26 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void survivesARollingRestart() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     assertRestartsCleanly(cluster, cluster.peers());
     assertThat(cluster.peers()).noneMatch(peer -> peer.logs(" ERROR "));
   }
 
   private static void assertRestartsCleanly(LocalCluster cluster, List<Peer> peers) {
-    var earlierErrors = errors(cluster);
+    var earlierErrors = cluster.logged(" ERROR ");
     for (var peer : peers) {
       assertThat(peer.terminate()).as("%s", peer).isZero();
       cluster.awaitHealth();
-      peer.start(READY_LIMIT);
+      peer.start();
       cluster.awaitHealth();
     }
-    assertThat(errors(cluster)).isEqualTo(earlierErrors);
-  }
-
-  private static List<String> errors(LocalCluster cluster) {
-    return cluster.peers().stream()
-        .flatMap(peer -> peer.process().output().lines())
-        .filter(line -> line.contains(" ERROR "))
-        .toList();
+    assertThat(cluster.logged(" ERROR ")).isEqualTo(earlierErrors);
   }
 
   @Test
   @Tag("long")
   void peersWithoutAMajorityAlsoExitWithZero() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     cluster.peer(0).kill();
     assertThat(cluster.peer(1).terminate()).isZero();
     assertThat(cluster.peer(2).terminate()).isZero();
@@ -71,15 +55,14 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void aPeerIsFoundAtItsNewAddress() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     for (var peer : cluster.peers()) {
-      var id = peer.view().orElseThrow().peerId();
+      var id = peer.id();
       peer.kill();
       cluster.move(peer);
-      peer.start(READY_LIMIT);
+      peer.start();
       cluster.awaitHealth();
-      assertThat(peer.view().orElseThrow().peerId()).isEqualTo(id);
+      assertThat(peer.id()).isEqualTo(id);
       assertThat(cluster.peers())
           .allSatisfy(other ->
               assertThat(other.view().orElseThrow().peers())
@@ -91,77 +74,62 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void peersThatAllHaveNewAddressesBecomeOneClusterAgain() {
-    var cluster = clusters.direct(2);
-    cluster.start();
+    var cluster = clusters.started(2);
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
-    for (int point = 1; point <= 20; point++) {
-      assertThat(collection.upsert(cluster.peer(0), point, 1, "weak"))
-          .matches(RequestOutcome::isOk);
-    }
+    collection.fill(cluster.peer(0), 20, 1);
     cluster.peers().forEach(Peer::kill);
     cluster.peers().forEach(cluster::move);
 
     cluster.peer(0).launchAnew(Optional.empty());
     cluster.peer(0).process().awaitReady();
     cluster.peer(1).launchAnew(Optional.of(cluster.peer(0).uri()));
-    cluster.awaitAgreement(READY_LIMIT);
+    cluster.awaitAgreement();
     for (var peer : cluster.peers()) {
       assertThat(peer.view().orElseThrow().peers()).hasSize(2);
-      assertThat(collection.count(peer).toString()).contains("\"count\":20");
+      assertThat(collection.size(peer)).isEqualTo(20);
     }
   }
 
   @Test
   @Tag("long")
   void restoresALostShardAfterTheLossOfAMajority() {
-    var cluster = clusters.direct(2);
-    cluster.start();
+    var cluster = clusters.started(2);
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
     var survivor = cluster.peer(0);
-    for (int point = 1; point <= 20; point++) {
-      assertThat(collection.upsert(survivor, point, 1, "weak")).matches(RequestOutcome::isOk);
-    }
-    var backup =
-        (RequestOutcome.Responded) survivor.send("POST", "/backups", Optional.empty(), LIMIT);
-    var lost = "/cluster/peer/" + ShardCommands.id(cluster.peer(1));
+    collection.fill(survivor, 20, 1);
+    var backup = survivor.post("/backups", "");
+    long lost = cluster.peer(1).id();
     cluster.peers().forEach(Peer::kill);
     survivor.launchAnew(Optional.empty());
-    cluster.awaitTrue(
-        "the removal of the lost peer",
-        LIMIT,
-        () -> survivor.send("DELETE", lost + "?force=true", Optional.empty(), LIMIT).isOk());
+    cluster.awaitOk("the removal of the lost peer", () -> survivor.remove(lost, "force=true"));
 
     var restore = "/backups/%s/restore".formatted(backup.result().path("name").asText());
-    assertThat(survivor.send("POST", restore, Optional.of("{}"), LIMIT))
-        .matches(RequestOutcome::isOk);
+    survivor.post(restore, "{}").require(200);
 
-    assertThat(collection.count(survivor).toString()).contains("\"count\":20");
+    assertThat(collection.size(survivor)).isEqualTo(20);
   }
 
   @Test
   @Tag("long")
   void aPeerWithShardsGoesOnlyByForceAndAFreshOneTakesItsPlace() {
-    var cluster = clusters.direct(3);
-    cluster.start();
-    spread(cluster, "everywhere");
+    var cluster = clusters.started(3);
+    spread(cluster);
     var going = cluster.peer(2);
-    var path = "/cluster/peer/" + going.view().orElseThrow().peerId();
+    var path = "/cluster/peer/" + going.id();
     var asked = cluster.peer(0);
 
-    var rejected = (RequestOutcome.Responded) asked.send("DELETE", path, Optional.empty(), LIMIT);
+    var rejected = asked.delete(path);
     assertThat(rejected.status()).isEqualTo(400);
     assertThat(rejected.text()).contains("Cannot remove peer", "as there are shards on it");
 
-    var removed =
-        (RequestOutcome.Responded)
-            asked.send("DELETE", path + "?force=true", Optional.empty(), LIMIT);
+    var removed = asked.delete(path + "?force=true");
     assertThat(removed.status()).as(removed.text()).isEqualTo(200);
     assertThat(removed.result().asBoolean()).isTrue();
     cluster.discard(going);
     cluster.awaitHealth();
     assertThat(asked.view().orElseThrow().peers()).hasSize(2);
 
-    cluster.add().start(READY_LIMIT);
+    cluster.add().start();
     cluster.awaitHealth();
     assertThat(asked.view().orElseThrow().peers()).hasSize(3);
   }
@@ -169,40 +137,36 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void aPeerThatWasRemovedWhileItWasDownRejectsReadsAndWrites() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var going = cluster.peer(2);
     var asked = cluster.peer(0);
-    assertThat(collection.upsert(asked, 1, 1, "weak")).matches(RequestOutcome::isOk);
-    var path = "/cluster/peer/" + going.view().orElseThrow().peerId() + "?force=true";
+    collection.write(asked, 1, 1);
+    var path = "/cluster/peer/" + going.id() + "?force=true";
 
     going.kill();
-    assertThat(asked.send("DELETE", path, Optional.empty(), LIMIT)).matches(RequestOutcome::isOk);
-    assertThat(collection.upsert(asked, 1, 2, "weak")).matches(RequestOutcome::isOk);
+    asked.delete(path).require(200);
+    collection.write(asked, 1, 2);
     going.launchWithoutBootstrap();
-    cluster.awaitTrue(
-        "refusals", READY_LIMIT, () -> collection.count(going).toString().contains("was removed"));
+    cluster.awaitTrue("refusals", () -> collection.count(going).toString().contains("was removed"));
     assertThat(collection.number(going, 1)).isEmpty();
-    assertThat(collection.upsert(going, 1, 3, "weak").toString()).contains("was removed");
+    assertThat(collection.upsert(going, 1, 3).toString()).contains("was removed");
     assertThat(collection.number(asked, 1)).contains(2L);
   }
 
   @Test
   @Tag("long")
   void aRemovalThatWouldCostTheMajorityIsRejected() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var asked = cluster.peer(0);
-    var path = "/cluster/peer/" + ShardCommands.id(cluster.peer(1));
+    var path = "/cluster/peer/" + cluster.peer(1).id();
     cluster.peer(2).kill();
     cluster.awaitTrue(
         "a peer that is down",
-        READY_LIMIT,
         () -> asked.get("/cluster/overview").toString().contains("\"up\":false"));
 
     for (var query : List.of("", "?force=true")) {
-      assertThat(asked.send("DELETE", path + query, Optional.empty(), LIMIT).toString())
+      assertThat(asked.delete(path + query).toString())
           .contains("400", "no majority of the remaining voters is up");
     }
     assertThat(asked.view().orElseThrow().peers()).hasSize(3);
@@ -211,20 +175,13 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void theLeaderCanBeRemoved() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var leader = cluster.leader();
     var asked = cluster.followers().getFirst();
-    var response =
-        asked.send(
-            "DELETE",
-            "/cluster/peer/" + leader.view().orElseThrow().peerId() + "?force=true",
-            Optional.empty(),
-            LIMIT);
-    assertThat(response).matches(RequestOutcome::isOk);
+    asked.remove(leader.id(), "force=true").require(200);
     cluster.discard(leader);
     cluster.awaitHealth();
-    cluster.add().start(READY_LIMIT);
+    cluster.add().start();
     cluster.awaitHealth();
     assertThat(asked.view().orElseThrow().peers()).hasSize(3);
   }
@@ -232,14 +189,13 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void aWipedPeerWithTheSameAddressTakesThePlaceOfItsFormerSelf() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var wiped = cluster.peer(2);
-    var id = wiped.view().orElseThrow().peerId();
+    var id = wiped.id();
 
     wiped.kill();
     cluster.wipe(wiped);
-    wiped.start(READY_LIMIT);
+    wiped.start();
     cluster.awaitHealth();
     assertThat(cluster.peer(0).view().orElseThrow().peers()).hasSize(3).doesNotContainKey(id);
   }
@@ -247,9 +203,8 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void aWipedPeerThatHeldShardsIsNotLetIn() {
-    var cluster = clusters.direct(3);
-    cluster.start();
-    spread(cluster, "everywhere");
+    var cluster = clusters.started(3);
+    spread(cluster);
     var wiped = cluster.peer(2);
 
     wiped.kill();
@@ -264,20 +219,15 @@ class MembershipClusterTest {
   @Test
   @Tag("long")
   void aWipedPeerIsFilledAgainWhereOthersHaveItsShards() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var collection = ReplicatedCollection.create(cluster, 2, 3, 1);
-    for (int point = 1; point <= 20; point++) {
-      assertThat(collection.upsert(cluster.peer(0), point, 1, "weak"))
-          .matches(RequestOutcome::isOk);
-    }
+    collection.fill(cluster.peer(0), 20, 1);
     var wiped = cluster.peer(2);
 
     wiped.kill();
     cluster.wipe(wiped);
-    wiped.start(READY_LIMIT);
-    collection.awaitActive();
-    collection.awaitEqual();
+    wiped.start();
+    collection.awaitRecovery();
     assertThat(cluster.peer(0).view().orElseThrow().peers()).hasSize(3);
   }
 
@@ -298,19 +248,10 @@ class MembershipClusterTest {
   }
 
   /** Creates a collection with a shard on every peer. */
-  private static void spread(LocalCluster cluster, String name) {
-    var response =
-        cluster
-            .peer(0)
-            .send(
-                "PUT",
-                "/collections/" + name,
-                Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}"),
-                LIMIT);
-    assertThat(response).matches(RequestOutcome::isOk);
-    cluster.awaitTrue(
-        name + " everywhere",
-        LIMIT,
-        () -> cluster.running().stream().allMatch(peer -> LocalCluster.lists(peer, name)));
+  private static void spread(LocalCluster cluster) {
+    cluster
+        .peer(0)
+        .call("PUT", "/collections/everywhere", "{'vectors': {'size': 2, 'distance': 'Dot'}}");
+    cluster.awaitEverywhere("everywhere");
   }
 }

@@ -3,34 +3,29 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.qdrant.client.QdrantClient;
-import io.qdrant.client.QdrantGrpcClient;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.Json;
+import io.sampo.harness.Program;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the alert rules and the dashboard. Needs {@code prometheus} and {@code promtool}. */
 @Tag("long")
 @Timeout(900)
-class MonitoringFaultTest {
+class MonitoringFaultTest extends ClusterTestBase {
   private static final Path FILES = Path.of("../k8s/monitoring").toAbsolutePath().normalize();
-  private static final Duration TIMEOUT = Duration.ofSeconds(150);
   private static final Pattern SELECTOR = Pattern.compile("\\w+(?=\\{)");
   private static final int MISSED_WRITES = 1100;
   private static final List<String> FAULT_ALERTS =
@@ -42,18 +37,11 @@ class MonitoringFaultTest {
           "SampoReplicaLagging",
           "SampoNoLeader");
 
-  @RegisterExtension final Clusters clusters = new Clusters();
   private final LocalCluster cluster = clusters.direct(3);
 
   @Test
-  void theRulesPassTheirUnitTests() throws Exception {
-    var promtool =
-        new ProcessBuilder(
-                "promtool", "test", "rules", FILES.resolve("alerts.test.yaml").toString())
-            .redirectErrorStream(true)
-            .start();
-    var output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(promtool.waitFor()).as(output).isZero();
+  void theRulesPassTheirUnitTests() {
+    Program.of("promtool", "test", "rules", FILES.resolve("alerts.test.yaml")).succeed();
   }
 
   @Test
@@ -62,32 +50,27 @@ class MonitoringFaultTest {
       peer.set("cluster.p2p.max_transfer_mb_per_sec", "1");
       peer.set("audit.enabled", "true");
     }
-    cluster.peers().forEach(peer -> peer.start(TIMEOUT));
-    cluster.awaitAgreement(TIMEOUT);
+    cluster.peers().forEach(peer -> peer.start());
+    cluster.awaitAgreement();
     var replicated = ReplicatedCollection.create(cluster, 1, 3, 1);
     var unreplicated = ReplicatedCollection.create(cluster, 3, 1, 1);
     send("PUT", "/quotas", "{'enabled':true,'max_disk_usage_percent':100}");
     send("PUT", "/backups/schedules/daily", "{'interval_sec':86400}");
-    send(
-        "PATCH",
-        "/collections/" + unreplicated.name(),
-        "{'metadata':{'sampo_changes':{'retain_sec':3600}}}");
+    send("PATCH", unreplicated.path(), "{'metadata':{'sampo_changes':{'retain_sec':3600}}}");
     try (var prometheus = new Prometheus(folder, FILES.resolve("alerts.yaml"), cluster)) {
-      cluster.awaitTrue("Prometheus", TIMEOUT, prometheus::isReady);
+      cluster.awaitTrue("Prometheus", prometheus::isReady);
       awaitHealthy(prometheus);
       sendRequests(prometheus, replicated);
       transferShard(prometheus);
       freezePeer(prometheus, replicated);
-      assertThat(
-              send("GET", "/collections/" + unreplicated.name() + "/memory", "").path("warnings"))
-          .hasSize(1);
+      assertThat(send("GET", unreplicated.path() + "/memory", "").path("warnings")).hasSize(1);
       assertThat(send("POST", "/audit/logs", "{}").path("missing_peers")).hasSize(1);
 
       cluster.peer(1).kill();
       cluster.awaitTrue(
-          "alerts " + FAULT_ALERTS, TIMEOUT, () -> prometheus.alerts().containsAll(FAULT_ALERTS));
+          "alerts " + FAULT_ALERTS, () -> prometheus.alerts().containsAll(FAULT_ALERTS));
       cluster.peer(2).resume();
-      cluster.peer(1).start(TIMEOUT);
+      cluster.peer(1).start();
       awaitHealthy(prometheus);
 
       assertThat(dashboardQueries()).isNotEmpty().allMatch(prometheus::hadData);
@@ -108,19 +91,16 @@ class MonitoringFaultTest {
   private void awaitHealthy(Prometheus prometheus) {
     await(prometheus, "sum(sampo_ready) == 3 and max(sampo_replica_lag_operations) == 0");
     cluster.awaitTrue(
-        "no fault alerts", TIMEOUT, () -> Collections.disjoint(prometheus.alerts(), FAULT_ALERTS));
+        "no fault alerts", () -> Collections.disjoint(prometheus.alerts(), FAULT_ALERTS));
   }
 
   /** Sends requests in two scrape intervals, because a rate needs two samples. */
   private void sendRequests(Prometheus prometheus, ReplicatedCollection collection)
       throws Exception {
     var peer = cluster.peer(0);
-    try (var grpc =
-        new QdrantClient(
-            QdrantGrpcClient.newBuilder("127.0.0.1", peer.process().grpcPort(), false, false)
-                .build())) {
+    try (var grpc = GrpcClients.official(peer.process().grpcPort())) {
       for (int round = 1; round <= 2; round++) {
-        assertThat(collection.upsert(peer, round, round, "weak")).matches(RequestOutcome::isOk);
+        collection.write(peer, round, round);
         grpc.countAsync(collection.name()).get();
         await(prometheus, "sum(grpc_responses_total) == " + round);
       }
@@ -130,7 +110,7 @@ class MonitoringFaultTest {
   /** Copies 16 MB, which the rate limit spreads over several scrapes. */
   private void transferShard(Prometheus prometheus) {
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
-    var path = "/collections/" + collection.name();
+    var path = collection.path();
     var random = new Random(1);
     var noise = new byte[750_000];
     for (int id = 0; id < 16; id++) {
@@ -147,32 +127,25 @@ class MonitoringFaultTest {
         "POST",
         path + "/cluster",
         "{'replicate_shard':{'shard_id':0,'from_peer_id':%d,'to_peer_id':%d,'method':'snapshot'}}"
-            .formatted(ShardCommands.id(source), ShardCommands.id(target)));
+            .formatted(source.id(), target.id()));
     cluster.awaitTrue(
-        "partial progress",
-        TIMEOUT,
-        () -> prometheus.hadData("sampo_transfer_progress_ratio > 0 < 1"));
+        "partial progress", () -> prometheus.hadData("sampo_transfer_progress_ratio > 0 < 1"));
     await(
         prometheus,
         "sum(sampo_transfers_total{outcome='finished'}) > 0 and absent(sampo_transfer_elapsed_seconds)");
   }
 
   private void freezePeer(Prometheus prometheus, ReplicatedCollection collection) {
-    long frozen = ShardCommands.id(cluster.peer(2));
+    long frozen = cluster.peer(2).id();
     cluster.peer(2).pause();
     await(
         prometheus,
         "max(sampo_peer_reachable{peer_id='%d'}) == 0 and sum(sampo_raft_has_leader) == 2"
             .formatted(frozen));
-    cluster.awaitTrue(
-        "a write without the frozen peer",
-        TIMEOUT,
-        () -> collection.upsert(cluster.peer(0), 1, 1, "weak").isOk());
+    cluster.awaitOk(
+        "a write without the frozen peer", () -> collection.upsert(cluster.peer(0), 1, 1));
     var deletes = Collections.nCopies(MISSED_WRITES, "{'delete':{'points':[1]}}");
-    send(
-        "POST",
-        "/collections/" + collection.name() + "/points/batch",
-        "{'operations':" + deletes + "}");
+    send("POST", collection.path() + "/points/batch", "{'operations':" + deletes + "}");
     await(
         prometheus,
         "sampo_replica_lag_operations{peer_id='%d'} > %d < %d"
@@ -180,25 +153,23 @@ class MonitoringFaultTest {
   }
 
   private static List<String> dashboardQueries() throws IOException {
-    return new ObjectMapper()
-        .readTree(FILES.resolve("dashboard.json").toFile()).findValuesAsText("expr").stream()
-            .map(query ->
-                query
-                    .replace("$job", "sampo")
-                    .replace("$namespace", "test")
-                    .replace("$instance", ".*")
-                    .replace("$__rate_interval", "1m"))
-            .toList();
+    return Json.parse(Files.readString(FILES.resolve("dashboard.json")))
+        .findValuesAsText("expr")
+        .stream()
+        .map(query ->
+            query
+                .replace("$job", "sampo")
+                .replace("$namespace", "test")
+                .replace("$instance", ".*")
+                .replace("$__rate_interval", "1m"))
+        .toList();
   }
 
   private void await(Prometheus prometheus, String condition) {
-    cluster.awaitTrue(condition, TIMEOUT, () -> !prometheus.query(condition).isEmpty());
+    cluster.awaitTrue(condition, () -> !prometheus.query(condition).isEmpty());
   }
 
   private JsonNode send(String method, String path, String body) {
-    var json = Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty());
-    var response = cluster.peer(0).send(method, path, json, TIMEOUT);
-    assertThat(response).matches(RequestOutcome::isOk);
-    return ((RequestOutcome.Responded) response).result();
+    return cluster.peer(0).call(method, path, body);
   }
 }

@@ -2,33 +2,24 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests killing a peer in the middle of a shard move, under reads and writes. */
 @Tag("long")
 @Timeout(240)
-class MovedShardFaultTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+class MovedShardFaultTest extends ClusterTestBase {
 
   /** Enough points for the move to outlast killing a peer. */
   private static final int POINTS = 40_000;
 
-  private static final int BATCH = 2_000;
-
-  @RegisterExtension final Clusters clusters = new Clusters();
   private final LocalCluster cluster = clusters.direct(3);
 
   @BeforeEach
@@ -39,7 +30,7 @@ class MovedShardFaultTest {
   @Test
   void theTargetIsKilled() {
     var move = Move.ofOneOf(cluster, 1);
-    try (var load = ReplicaLoad.start(move.collection(), move.others(move.to()))) {
+    try (var load = new Load(move.collection(), cluster.others(move.to()))) {
       move.begin();
       move.to().kill();
       move.awaitEnd();
@@ -51,22 +42,21 @@ class MovedShardFaultTest {
   @Test
   void theSourceIsKilledWhereAnotherReplicaIs() {
     var move = Move.ofOneOf(cluster, 2);
-    try (var load = ReplicaLoad.start(move.collection(), move.others(move.from()))) {
+    try (var load = new Load(move.collection(), cluster.others(move.from()))) {
       move.begin();
       move.from().kill();
       move.awaitEnd();
       move.hasLostNothing(load);
     }
-    move.from().start(LIMIT);
-    move.collection().awaitActive();
-    move.collection().awaitEqual();
+    move.from().start();
+    move.collection().awaitRecovery();
   }
 
   @Test
   void thePeerOfTheCoordinatorIsKilled() {
     var move = Move.awayFrom(cluster, cluster.coordinatorsHost());
-    var host = move.others(move.from(), move.to()).getFirst();
-    try (var load = ReplicaLoad.start(move.collection(), List.of(move.from(), move.to()))) {
+    var host = cluster.others(move.from(), move.to()).getFirst();
+    try (var load = new Load(move.collection(), List.of(move.from(), move.to()))) {
       move.begin();
       host.kill();
       move.awaitEnd();
@@ -80,7 +70,7 @@ class MovedShardFaultTest {
   private record Move(ReplicatedCollection collection, Peer from, Peer to) {
     /** Prepares a move from a peer that has a replica to the peer that has none. */
     static Move ofOneOf(LocalCluster cluster, int copies) {
-      var collection = filled(cluster, copies);
+      var collection = ReplicatedCollection.create(cluster, 1, copies, 1).withManyPoints(POINTS);
       var holders = collection.holders();
       var free = cluster.peers().stream().filter(peer -> !holders.contains(peer)).toList();
       return new Move(collection, holders.getFirst(), free.getFirst());
@@ -88,8 +78,8 @@ class MovedShardFaultTest {
 
     /** Prepares a move between the two peers other than {@code idle}. */
     static Move awayFrom(LocalCluster cluster, Peer idle) {
-      var collection = filled(cluster, 1);
-      var others = cluster.peers().stream().filter(peer -> peer != idle).toList();
+      var collection = ReplicatedCollection.create(cluster, 1, 1, 1).withManyPoints(POINTS);
+      var others = cluster.others(idle);
       var holder = collection.holders().getFirst();
       if (holder == idle) {
         var first = new Move(collection, idle, others.getFirst());
@@ -101,36 +91,9 @@ class MovedShardFaultTest {
           collection, holder, holder == others.getFirst() ? others.getLast() : others.getFirst());
     }
 
-    private static ReplicatedCollection filled(LocalCluster cluster, int copies) {
-      var collection = ReplicatedCollection.create(cluster, 1, copies, 1);
-      for (long first = BATCH; first < POINTS + BATCH; first += BATCH) {
-        var points =
-            LongStream.range(first, first + BATCH)
-                .mapToObj(id -> "{\"id\": %d, \"vector\": %s}".formatted(id, PointReads.vector(id)))
-                .collect(Collectors.joining(", "));
-        var response =
-            cluster
-                .peer(0)
-                .send(
-                    "PUT",
-                    "/collections/" + collection.name() + "/points?wait=true",
-                    Optional.of("{\"points\": [" + points + "]}"),
-                    LIMIT);
-        assertThat(response).matches(RequestOutcome::isOk);
-      }
-      return collection;
-    }
-
-    List<Peer> others(Peer... without) {
-      return collection.cluster().peers().stream()
-          .filter(peer -> !List.of(without).contains(peer))
-          .toList();
-    }
-
     /** Requests the move and waits until the transfer is under way. */
     void begin() {
-      assertThat(ShardCommands.transfer(collection, from, "move_shard", from, to))
-          .matches(RequestOutcome::isOk);
+      collection.transfer(from, "move_shard", from, to).require(200);
       for (var peer : collection.cluster().peers()) {
         assertThat(transfers(peer))
             .as("a move in its middle, seen at %s", peer)
@@ -140,34 +103,24 @@ class MovedShardFaultTest {
       }
     }
 
-    private List<String> transfers(Peer asked) {
-      return collection.states(asked).map(ReplicaStates::transfers).orElse(List.of("unknown"));
+    private List<JsonNode> transfers(Peer asked) {
+      return collection.layout(asked).orElseThrow().transfers();
     }
 
     void awaitEnd() {
       collection
           .cluster()
-          .awaitTrue(
+          .awaitAll(
               "end of the move",
-              LIMIT,
-              () ->
-                  collection.cluster().running().stream()
-                      .allMatch(peer -> transfers(peer).isEmpty()));
+              peer -> collection.shows(peer, layout -> layout.transfers().isEmpty()));
     }
 
     /** Asserts that no write from before or after the end of the move was lost. */
-    void hasLostNothing(ReplicaLoad load) {
-      collection
-          .cluster()
-          .awaitTrue("writes to all points", LIMIT, () -> load.writes() > 2 * ReplicaLoad.POINTS);
-      var result = load.end();
-      assertThat(result.writeFailures()).isEmpty();
-      assertThat(result.failedReads()).as(result.toString()).isZero();
-      for (var peer : collection.cluster().running()) {
-        result.assertLatest(collection, peer);
-        assertThat(collection.count(peer).toString())
-            .contains("\"count\":" + (POINTS + ReplicaLoad.POINTS));
-      }
+    void hasLostNothing(Load load) {
+      collection.cluster().awaitTrue("writes to all points", () -> load.writes() > 2 * Load.POINTS);
+      var running = collection.cluster().running();
+      load.check(running);
+      assertThat(running).map(collection::size).containsOnly(POINTS + Load.POINTS);
     }
   }
 }

@@ -2,27 +2,21 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.PartitionProxy;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests network partitions between peers. */
 @Timeout(180)
 @Tag("extended")
-class PartitionFaultTest {
-  private static final Duration MAJORITY_LIMIT = Duration.ofSeconds(60);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+class PartitionFaultTest extends ClusterTestBase {
 
   @Test
   void theMajorityGoesOnWithoutAnIsolatedLeaderWhichChangesNothing() {
@@ -32,18 +26,12 @@ class PartitionFaultTest {
     var others = cluster.followers();
 
     cluster.network().isolate(isolated.number());
-    var response =
-        isolated.send(
-            "PUT",
-            "/collections/in-the-minority?timeout=3",
-            Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"shard_number\": 1}"),
-            MAJORITY_LIMIT);
+    var response = isolated.create("in-the-minority", Duration.ofSeconds(3));
     ledger.created("in-the-minority", response);
-    assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
-    assertThat(((RequestOutcome.Responded) response).status()).isEqualTo(500);
+    assertThat(response.status()).isEqualTo(500);
     assertThat(isolated.collections()).isPresent();
     created(cluster, others.getFirst().number(), "in-the-majority");
-    assertThat(LocalCluster.lists(isolated, "in-the-majority")).isFalse();
+    assertThat(isolated.lists("in-the-majority")).isFalse();
 
     cluster.network().heal();
     cluster.awaitHealth();
@@ -57,24 +45,22 @@ class PartitionFaultTest {
   @Tag("long")
   @Timeout(400)
   void aCoordinatorThatMissedItsRemovalJoinsTheControlClusterAgain() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.cuttable(3).start();
     var isolated = cluster.coordinatorsHost();
-    var others = cluster.peers().stream().filter(peer -> peer != isolated).toList();
+    var others = cluster.others(isolated);
 
     cluster.network().isolate(isolated.number());
     created(cluster, others.getFirst().number(), "in-the-majority");
     for (var peer : others) {
       peer.kill();
-      peer.start(MAJORITY_LIMIT);
+      peer.start();
       created(cluster, peer.number(), cluster.newName());
     }
     cluster.network().closeConnections();
     cluster.network().heal();
 
-    cluster.awaitTrue(
-        "a new actor system", MAJORITY_LIMIT, () -> isolated.logs("Restarting the control plane"));
-    cluster.awaitTrue("one control cluster", MAJORITY_LIMIT, cluster::areInControlCluster);
+    cluster.awaitTrue("a new actor system", () -> isolated.logs("Restarting the control plane"));
+    cluster.awaitTrue("one control cluster", cluster::areInControlCluster);
     cluster.awaitHealth();
   }
 
@@ -91,8 +77,7 @@ class PartitionFaultTest {
   }
 
   private void oneWay(ObjIntConsumer<PartitionProxy> cut) {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.cuttable(3).start();
     var affected = cluster.leader();
     var other = cluster.followers().getFirst();
 
@@ -107,8 +92,7 @@ class PartitionFaultTest {
   @Test
   @Tag("long")
   void aFollowerThatIsCutOffDoesNotDisturbTheOthers() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.cuttable(3).start();
     var leader = cluster.leader();
     var isolated = cluster.followers().getFirst();
 
@@ -124,8 +108,7 @@ class PartitionFaultTest {
   @Test
   @Tag("long")
   void aCutBetweenLeaderAndOneFollowerHeals() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.cuttable(3).start();
     var leader = cluster.leader();
     var cut = cluster.followers().getFirst();
     var between = cluster.followers().getLast();
@@ -147,29 +130,25 @@ class PartitionFaultTest {
   @Timeout(400)
   void aFollowerThatIsCutFromTheLeaderDoesNotKeepAShardToItself() {
     var cluster = clusters.cuttable(3);
-    cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "10000"));
+    cluster.set("cluster.consensus.silence_limit_ms", "10000");
     cluster.start();
     separateLeaderAndCoordinator(cluster);
     var leader = cluster.leader();
     var between = cluster.coordinatorsHost();
     var cut = cluster.followers().stream().filter(peer -> peer != between).findAny().orElseThrow();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
-    collection.dropReplica(between);
-    cluster.awaitTrue("a write", MAJORITY_LIMIT, () -> collection.upsert(cut, 1, 1, "weak").isOk());
+    collection.dropReplica(between, between).require(200);
+    cluster.awaitOk("a write", () -> collection.upsert(cut, 1, 1));
 
     cluster.network().cutBothWays(leader.number(), cut.number());
-    var first = CompletableFuture.supplyAsync(() -> collection.upsert(cut, 1, 2, "weak"));
+    var first = CompletableFuture.supplyAsync(() -> collection.upsert(cut, 1, 2));
     cluster.awaitTrue(
         "the end of the follower's write",
-        MAJORITY_LIMIT,
         () -> {
           cluster.network().closeRoute(cut.number(), leader.number());
           return first.isDone();
         });
-    cluster.awaitTrue(
-        "a write through the leader",
-        MAJORITY_LIMIT,
-        () -> collection.upsert(leader, 2, 2, "weak").isOk());
+    cluster.awaitOk("a write through the leader", () -> collection.upsert(leader, 2, 2));
 
     cluster.network().heal();
     cluster.awaitHealth();
@@ -180,7 +159,7 @@ class PartitionFaultTest {
   private static void separateLeaderAndCoordinator(LocalCluster cluster) {
     for (var peer = cluster.leader(); peer == cluster.coordinatorsHost(); peer = cluster.leader()) {
       peer.terminate();
-      peer.start(MAJORITY_LIMIT);
+      peer.start();
       cluster.awaitHealth();
     }
   }
@@ -189,8 +168,7 @@ class PartitionFaultTest {
   @Test
   @Tag("long")
   void aSlowNetworkIsNoFault() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.cuttable(3).start();
     for (var peer : cluster.peers()) {
       cluster.network().delayAll(peer.number(), Duration.ofMillis(100));
     }
@@ -201,14 +179,8 @@ class PartitionFaultTest {
 
   /** Creates a collection, retrying if necessary. */
   private static void created(LocalCluster cluster, int peer, String name) {
-    cluster.await(
-        name,
-        MAJORITY_LIMIT,
-        () -> {
-          var response = cluster.peer(peer).create(name, Duration.ofSeconds(5));
-          return response.isOk() || LocalCluster.lists(cluster.peer(peer), name)
-              ? Optional.of(response)
-              : Optional.empty();
-        });
+    var asked = cluster.peer(peer);
+    cluster.awaitTrue(
+        name, () -> asked.create(name, Duration.ofSeconds(5)).isOk() || asked.lists(name));
   }
 }

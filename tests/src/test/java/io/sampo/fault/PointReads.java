@@ -1,15 +1,13 @@
 package io.sampo.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.RequestOutcome;
-import java.net.URI;
-import java.time.Duration;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Reads test points whose vector is generated from a single number. */
 final class PointReads {
@@ -24,47 +22,26 @@ final class PointReads {
     return "[%d, %d, %d, %d]".formatted(number, number + 1, number + 2, number + 3);
   }
 
-  /** Retrieves those of the given points that exist; returns empty if the request fails. */
-  static Optional<Map<Long, ExpectedPoint>> of(
-      URI server, String collection, Collection<Long> points, Duration limit) {
-    return in(retrieve(server, collection, points, limit));
+  static Response retrieve(Rest server, String collection, Collection<Long> points) {
+    var body = "{'ids': %s, 'with_payload': true, 'with_vector': true}".formatted(points);
+    return server.post("/collections/" + collection + "/points", body);
   }
 
-  static RequestOutcome retrieve(
-      URI server, String collection, Collection<Long> points, Duration limit) {
-    var ids = points.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return post(
-        server,
-        "/collections/" + collection + "/points",
-        "{\"ids\": [%s], \"with_payload\": true, \"with_vector\": true}".formatted(ids),
-        limit);
-  }
-
-  /** Scrolls all points; returns empty if the request fails. */
-  static Optional<Map<Long, ExpectedPoint>> scrolled(
-      URI server, String collection, Duration limit) {
-    return in(
-        post(
-            server,
-            "/collections/" + collection + "/points/scroll",
-            "{\"limit\": %d, \"with_payload\": true, \"with_vector\": true}".formatted(ALL),
-            limit));
-  }
-
-  private static RequestOutcome post(URI server, String path, String body, Duration limit) {
-    return RequestOutcome.to(server, "POST", path, Optional.of(body), limit);
+  static Response scroll(Rest server, String collection) {
+    var body = "{'limit': %d, 'with_payload': true, 'with_vector': true}".formatted(ALL);
+    return server.post("/collections/" + collection + "/points/scroll", body);
   }
 
   /** Parses the points of a retrieve or scroll response; returns empty if the request failed. */
-  static Optional<Map<Long, ExpectedPoint>> in(RequestOutcome response) {
-    if (!(response instanceof RequestOutcome.Responded given) || given.status() != 200) {
+  static Optional<Map<Long, ExpectedPoint>> in(Response response) {
+    if (!response.isOk()) {
       return Optional.empty();
     }
     var found = new HashMap<Long, ExpectedPoint>();
-    var result = given.result();
+    var result = response.result();
     for (var point : result.isArray() ? result : result.path("points")) {
       if (found.put(point.path("id").asLong(), point(point)) != null) {
-        throw new AssertionError("a point twice: " + given.text());
+        throw new AssertionError("a point twice: " + response.text());
       }
     }
     return Optional.of(found);

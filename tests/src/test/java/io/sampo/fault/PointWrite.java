@@ -1,7 +1,7 @@
 package io.sampo.fault;
 
 import io.sampo.fault.RecordedWrite.Kind;
-import java.util.Map;
+import io.sampo.harness.Request;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -12,21 +12,19 @@ record PointWrite(Kind kind, Set<Long> points, long value, long expected) {
   }
 
   /** Returns the request, with the given query string. */
-  PointRequest request(String collection, String options) {
+  Request request(String collection, String options) {
     record Call(String method, String path, String members) {}
-    var byId = "\"points\": " + ids();
-    var byFilter = "\"filter\": " + filter();
+    var byId = "'points': " + ids();
+    var byFilter = "'filter': " + filter();
     var call =
         switch (kind) {
           case UPSERT -> new Call("PUT", "", upserted());
-          case INSERT -> new Call("PUT", "", upserted() + ", \"update_mode\": \"insert_only\"");
+          case INSERT -> new Call("PUT", "", upserted() + ", 'update_mode': 'insert_only'");
           case UPSERT_IF ->
               new Call(
                   "PUT",
                   "",
-                  upserted()
-                      + ", \"update_mode\": \"update_only\", \"update_filter\": "
-                      + filter());
+                  upserted() + ", 'update_mode': 'update_only', 'update_filter': " + filter());
           case OVERWRITE -> new Call("PUT", "/payload", payload("o") + ", " + byId);
           case SET_A -> new Call("POST", "/payload", payload("a") + ", " + byId);
           case SET_B -> new Call("POST", "/payload", payload("b") + ", " + byId);
@@ -35,11 +33,8 @@ record PointWrite(Kind kind, Set<Long> points, long value, long expected) {
           case DELETE -> new Call("POST", "/delete", byId);
           case DELETE_IF -> new Call("POST", "/delete", byFilter);
         };
-    return new PointRequest(
-        call.method(),
-        "/collections/%s/points%s?%s".formatted(collection, call.path(), options),
-        Map.of(),
-        "{" + call.members() + "}");
+    var target = "/collections/%s/points%s?%s".formatted(collection, call.path(), options);
+    return Request.of(call.method(), target, "{" + call.members() + "}");
   }
 
   private String ids() {
@@ -47,20 +42,19 @@ record PointWrite(Kind kind, Set<Long> points, long value, long expected) {
   }
 
   private String filter() {
-    return "{\"must\": [{\"has_id\": %s}, {\"key\": \"n\", \"match\": {\"value\": %d}}]}"
+    return "{'must': [{'has_id': %s}, {'key': 'n', 'match': {'value': %d}}]}"
         .formatted(ids(), expected);
   }
 
   private String payload(String key) {
-    return "\"payload\": {\"%s\": %d}".formatted(key, value);
+    return "'payload': {'%s': %d}".formatted(key, value);
   }
 
   private String upserted() {
     return points.stream()
         .sorted()
         .map(id ->
-            "{\"id\": %d, \"vector\": %s, %s}"
-                .formatted(id, PointReads.vector(value), payload("n")))
-        .collect(Collectors.joining(", ", "\"points\": [", "]"));
+            "{'id': %d, 'vector': %s, %s}".formatted(id, PointReads.vector(value), payload("n")))
+        .collect(Collectors.joining(", ", "'points': [", "]"));
   }
 }

@@ -1,13 +1,15 @@
 package io.sampo.fault;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.contract.SampoProcess;
 import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.harness.Json;
+import io.sampo.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,26 +22,21 @@ final class Porcupine {
       Pattern.compile(
           "^point (\\d+): (not linearizable at (-?[\\d.]+) ms: .*)$", Pattern.MULTILINE);
 
-  private record Exit(int code, String output) {}
+  /** Longer than the checker's own limit, after which it reports what it has not checked. */
+  private static final Duration CHECK_LIMIT = Duration.ofHours(1);
 
   private Porcupine() {}
 
   /** Builds the checker unless it is up to date, and returns its path. */
   static Path build() {
-    var program = root().resolve("target/tools/linearizability");
+    var program = SampoProcess.inTree("target/tools/linearizability");
     go("build", "-buildvcs=false", "-o", program.toString(), ".");
     return program;
   }
 
   /** Runs a go command in the checker's module and returns its output. Throws if it fails. */
   static String go(String... arguments) {
-    var command = new ArrayList<>(List.of(root().resolve(".ci/go").toString()));
-    command.addAll(List.of(arguments));
-    var exit = run(command);
-    if (exit.code() != 0) {
-      throw new IllegalStateException(command + " failed:\n" + exit.output());
-    }
-    return exit.output();
+    return Program.of(SampoProcess.inTree(".ci/go"), List.of(arguments)).succeed();
   }
 
   /** Returns the violations. If there are any, the history and its visualizations are kept. */
@@ -47,7 +44,7 @@ final class Porcupine {
     try {
       var file = Files.createTempDirectory("sampo-history").resolve("history.jsonl");
       Files.write(file, encode(history));
-      var exit = run(List.of(build().toString(), file.toString()));
+      var exit = Program.of(build(), file).within(CHECK_LIMIT).run();
       if (exit.code() == 0) {
         Files.delete(file);
         Files.delete(file.getParent());
@@ -98,13 +95,7 @@ final class Porcupine {
   }
 
   private static ObjectNode operation(long point, String kind, long begin, long end, String where) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("point", point)
-        .put("kind", kind)
-        .put("call", begin)
-        .put("return", end)
-        .put("where", where);
+    return Json.object("point", point, "kind", kind, "call", begin, "return", end, "where", where);
   }
 
   private static String kind(RecordedWrite write) {
@@ -127,29 +118,5 @@ final class Porcupine {
       case REJECTED -> "failed";
       case FAILED, UNKNOWN -> "unknown";
     };
-  }
-
-  private static Path root() {
-    var folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve(".ci/go"))) {
-      folder = folder.getParent();
-      if (folder == null) {
-        throw new IllegalStateException("the tests must run inside the project's folder");
-      }
-    }
-    return folder;
-  }
-
-  private static Exit run(List<String> command) {
-    try {
-      var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return new Exit(process.waitFor(), output);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -1,26 +1,20 @@
 package io.sampo.fault;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.harness.Json;
+import io.sampo.harness.Rest;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** A Prometheus process on loopback that scrapes a cluster and evaluates rules. */
 final class Prometheus implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Process process;
   private final URI url;
@@ -38,8 +32,7 @@ final class Prometheus implements AutoCloseable {
               - job_name: sampo
                 static_configs: [{targets: %s, labels: {namespace: test}}]
             """
-                .formatted(
-                    JSON.writeValueAsString(rules.toString()), JSON.writeValueAsString(targets)));
+                .formatted(Json.of(rules.toString()), Json.of(targets)));
     url = URI.create("http://127.0.0.1:" + FreePortAllocator.next());
     process =
         new ProcessBuilder(
@@ -53,7 +46,7 @@ final class Prometheus implements AutoCloseable {
   }
 
   boolean isReady() {
-    return get("/-/ready").isOk();
+    return Rest.at(url).get("/-/ready").isOk();
   }
 
   /** Returns the series of an instant query. Fails if the query is invalid. */
@@ -74,17 +67,7 @@ final class Prometheus implements AutoCloseable {
 
   /** Returns the {@code data} of a response of the HTTP API. */
   JsonNode api(String path) {
-    var response = get("/api/v1/" + path);
-    assertThat(response).as(path).matches(RequestOutcome::isOk);
-    try {
-      return JSON.readTree(((RequestOutcome.Responded) response).text()).path("data");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private RequestOutcome get(String path) {
-    return RequestOutcome.to(url, "GET", path, Optional.empty(), Duration.ofSeconds(60));
+    return Rest.at(url).get("/api/v1/" + path).require(200).json().path("data");
   }
 
   @Override

@@ -2,40 +2,30 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.sun.net.httpserver.HttpServer;
 import io.sampo.contract.SampoProcess;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Website;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores Qdrant's snapshots into processes: by URL in a cluster, and by flags at startup. */
 @Tag("long")
 @Timeout(300)
-class QdrantSnapshotClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(90);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+class QdrantSnapshotClusterTest extends ClusterTestBase {
 
   @Test
   void allReplicasGetThePointsOfADownloadedSnapshot() throws IOException {
@@ -43,47 +33,29 @@ class QdrantSnapshotClusterTest {
         new String(fixture("named.snapshot"), StandardCharsets.ISO_8859_1)
             .replace("\"replication_factor\":1", "\"replication_factor\":2")
             .getBytes(StandardCharsets.ISO_8859_1);
-    var cluster = clusters.direct(3);
-    cluster.start();
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            exchange.sendResponseHeaders(200, archive.length);
-            exchange.getResponseBody().write(archive);
-          }
-        });
-    server.start();
-    try {
-      var body = "{\"location\": \"http://127.0.0.1:" + server.getAddress().getPort() + "/\"}";
-      var path = "/collections/named/snapshots/recover";
-      var outcome =
-          cluster.await(
-              "definite outcome of the restore",
-              LIMIT,
-              () ->
-                  Optional.of(cluster.peer(1).send("PUT", path, Optional.of(body), LIMIT))
-                      .filter(sent ->
-                          sent instanceof RequestOutcome.Responded(int status, _) && status < 500));
-      assertThat(outcome).matches(RequestOutcome::isOk);
-    } finally {
-      server.stop(0);
+    var cluster = clusters.started(3);
+    try (var server = Website.of(200, archive)) {
+      var body = "{'location': 'http://127.0.0.1:%d/'}".formatted(server.port());
+      cluster
+          .insist(cluster.peer(1), Request.of("PUT", "/collections/named/snapshots/recover", body))
+          .require(200);
     }
 
     // On a busy machine a replica can miss a write, and then has to catch up.
     int expected = expectedCount("named");
     cluster.awaitTrue(
-        "two Active copies of each point", LIMIT, () -> haveTwoCopies(cluster.peers(), expected));
+        "two Active copies of each point", () -> haveTwoCopies(cluster.peers(), expected));
   }
 
   private static boolean haveTwoCopies(List<Peer> peers, int points) {
     int copies = 0;
     for (var peer : peers) {
-      if (result(peer, "/collections/named").path("points_count").asInt() != points) {
+      if (peer.get("/collections/named").json().at("/result").path("points_count").asInt()
+          != points) {
         return false;
       }
-      for (var shard : result(peer, "/collections/named/cluster").path("local_shards")) {
+      for (var shard :
+          peer.get("/collections/named/cluster").json().at("/result").path("local_shards")) {
         if (!shard.path("state").asText().equals("Active")) {
           return false;
         }
@@ -91,12 +63,6 @@ class QdrantSnapshotClusterTest {
       }
     }
     return copies == 2 * points;
-  }
-
-  private static JsonNode result(Peer peer, String path) {
-    return peer.get(path) instanceof RequestOutcome.Responded response
-        ? response.result()
-        : MissingNode.getInstance();
   }
 
   @Test
@@ -121,9 +87,12 @@ class QdrantSnapshotClusterTest {
       node.arguments(List.of("--snapshot", named + ":copy"));
       node.start();
 
-      assertThat(count(node, "today")).isEqualTo(expectedCount("plain"));
-      assertThat(count(node, "keyed")).isEqualTo(expectedCount("keyed"));
-      assertThat(count(node, "copy")).isEqualTo(expectedCount("named"));
+      assertThat(node.read("/collections/today").path("points_count").asInt())
+          .isEqualTo(expectedCount("plain"));
+      assertThat(node.read("/collections/keyed").path("points_count").asInt())
+          .isEqualTo(expectedCount("keyed"));
+      assertThat(node.read("/collections/copy").path("points_count").asInt())
+          .isEqualTo(expectedCount("named"));
     }
   }
 
@@ -144,16 +113,6 @@ class QdrantSnapshotClusterTest {
   }
 
   private static int expectedCount(String name) throws IOException {
-    return new ObjectMapper().readTree(fixture("expected.json")).get(name).get("points").size();
-  }
-
-  private static int count(SampoProcess node, String collection) throws IOException {
-    return get(node, "/collections/" + collection).get("points_count").asInt();
-  }
-
-  private static JsonNode get(SampoProcess node, String path) throws IOException {
-    try (var in = node.url().resolve(path).toURL().openStream()) {
-      return new ObjectMapper().readTree(in).get("result");
-    }
+    return Json.MAPPER.readTree(fixture("expected.json")).get(name).get("points").size();
   }
 }

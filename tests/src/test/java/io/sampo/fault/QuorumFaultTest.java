@@ -2,78 +2,65 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a cluster that has lost its quorum. */
 @Timeout(180)
-class QuorumFaultTest {
+class QuorumFaultTest extends ClusterTestBase {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(3);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   @Tag("long")
   void aLeaderWithoutFollowersRejectsChangesAndShowsItsMetadata() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     withoutMajority(cluster, cluster.leader());
   }
 
   @Test
   @Tag("long")
   void aFollowerAloneRejectsChangesAndShowsItsMetadata() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     withoutMajority(cluster, cluster.followers().getFirst());
   }
 
   private static void withoutMajority(LocalCluster cluster, Peer survivor) {
     var ledger = new CollectionLedger();
     ledger.created("before", survivor.create("before", READY_LIMIT));
-    var lost = cluster.peers().stream().filter(peer -> peer != survivor).toList();
+    var lost = cluster.others(survivor);
 
     lost.forEach(Peer::kill);
     for (int i = 0; i < 3; i++) {
       var response = survivor.create("lost-" + i, WRITE_LIMIT);
       ledger.created("lost-" + i, response);
-      assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
-      var given = (RequestOutcome.Responded) response;
-      assertThat(given.status()).isEqualTo(500);
-      assertThat(given.text())
+      assertThat(response.status()).isEqualTo(500);
+      assertThat(response.text())
           .containsAnyOf(
               "Service internal error: Failed to propose operation: leader is not established"
                   + " within 3s",
               "Service internal error: Waiting for consensus operation commit failed. Timeout set"
                   + " at: 3 seconds");
-      assertThat(LocalCluster.lists(survivor, "before")).isTrue();
+      assertThat(survivor.lists("before")).isTrue();
     }
     var index =
-        survivor.send(
-            "PUT",
+        survivor.put(
             "/collections/before/index?timeout=11",
-            Optional.of("{\"field_name\": \"n\", \"field_schema\": \"integer\"}"),
-            READY_LIMIT);
+            "{'field_name': 'n', 'field_schema': 'integer'}");
     assertThat(index.toString()).containsAnyOf("within 11s", "set at: 11 seconds");
-    var hasty =
-        survivor.send(
-            "DELETE", "/collections/before/index/n?timeout=2", Optional.empty(), READY_LIMIT);
+    var hasty = survivor.delete("/collections/before/index/n?timeout=2");
     assertThat(hasty.toString()).containsAnyOf("within 2s", "set at: 2 seconds");
     assertThat(survivor.view()).isPresent();
-    cluster.awaitTrue("an unready survivor", READY_LIMIT, () -> !survivor.isReady());
+    cluster.awaitTrue("an unready survivor", () -> !survivor.isReady());
 
     lost.forEach(Peer::launch);
-    cluster.awaitAgreement(READY_LIMIT);
     cluster.awaitHealth();
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
     // Operations with unknown outcomes are now decided and must not change again.
@@ -83,10 +70,8 @@ class QuorumFaultTest {
 
   @Test
   @Tag("long")
-  void aChangeThatTimedOutCommitsLateOnlyIfItsOutcomeWasReportedUnknown()
-      throws InterruptedException {
-    var cluster = clusters.direct(3);
-    cluster.start();
+  void aChangeThatTimedOutCommitsLateOnlyIfItsOutcomeWasReportedUnknown() {
+    var cluster = clusters.started(3);
     var ledger = new CollectionLedger();
     var leader = cluster.leader();
     var followers = cluster.followers();
@@ -99,25 +84,23 @@ class QuorumFaultTest {
 
     cluster.awaitHealth();
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
-    Thread.sleep(WRITE_LIMIT);
+    Waits.pause(WRITE_LIMIT);
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
   }
 
   @Test
   @Tag("long")
   void twoOfThreeThatWereAllKilledAreEnough() {
-    var cluster = clusters.direct(3);
-    cluster.start();
-    assertThat(cluster.peer(0).create("kept", READY_LIMIT).isOk()).isTrue();
+    var cluster = clusters.started(3);
+    cluster.peer(0).create("kept", READY_LIMIT).require(200);
 
     cluster.peers().forEach(Peer::kill);
     cluster.peer(1).launch();
     cluster.peer(2).launch();
-    cluster.awaitAgreement(READY_LIMIT);
     cluster.awaitHealth();
     assertThat(cluster.awaitSameCollections()).contains("kept");
 
-    cluster.peer(0).start(READY_LIMIT);
+    cluster.peer(0).start();
     cluster.awaitHealth();
   }
 
@@ -125,17 +108,14 @@ class QuorumFaultTest {
   @Tag("long")
   void aLoneSurvivorThatWasRestartedShowsWhatItKnows() {
     var cluster = clusters.shared();
-    assertThat(cluster.peer(0).create("kept", READY_LIMIT).isOk()).isTrue();
+    cluster.peer(0).create("kept", READY_LIMIT).require(200);
     cluster.awaitSameCollections();
     var survivor = cluster.peer(2);
     var before = survivor.view().orElseThrow();
 
     cluster.peers().forEach(Peer::kill);
     survivor.launch();
-    cluster.awaitTrue(
-        "collections of the lone survivor",
-        READY_LIMIT,
-        () -> LocalCluster.lists(survivor, "kept"));
+    cluster.awaitTrue("collections of the lone survivor", () -> survivor.lists("kept"));
     var after = survivor.view().orElseThrow();
     assertThat(after.peerId()).isEqualTo(before.peerId());
     assertThat(after.peers()).isEqualTo(before.peers());
@@ -143,7 +123,6 @@ class QuorumFaultTest {
 
     cluster.peer(0).launch();
     cluster.peer(1).launch();
-    cluster.awaitAgreement(READY_LIMIT);
     cluster.awaitHealth();
     assertThat(cluster.awaitSameCollections()).contains("kept");
   }

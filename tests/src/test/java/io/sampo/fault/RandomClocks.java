@@ -1,22 +1,20 @@
 package io.sampo.fault;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Workers;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.PeerClock;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Makes the wall clocks of peers jump forwards and backwards, regardless of other faults. A clock
  * stays skewed until its next jump.
  */
-final class RandomClocks implements AutoCloseable {
-  private static final int MAX_PAUSE_MILLIS = 6_000;
+final class RandomClocks {
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(6);
 
   /** On both sides of the skew that peers correct (10 s), and of their ten-minute windows. */
   private static final List<Duration> OFFSETS =
@@ -29,35 +27,32 @@ final class RandomClocks implements AutoCloseable {
           Duration.ofHours(1));
 
   private final List<Peer> peers;
-  private final Random random;
+  private final Dice dice;
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::work, "clocks");
 
   /** Affects only those of the peers that have a {@link PeerClock}. */
   RandomClocks(List<Peer> peers, long seed) {
     this.peers = peers.stream().filter(peer -> peer.clock().isPresent()).toList();
-    this.random = new Random(seed * 86_413L);
+    this.dice = new Dice(seed * 86_413L);
   }
 
-  void start() {
+  void start(Workers workers) {
     if (!peers.isEmpty()) {
-      thread.start();
+      workers.repeat(_ -> jump());
     }
   }
 
-  private void work() {
-    try {
-      while (!over.await(random.nextInt(MAX_PAUSE_MILLIS), TimeUnit.MILLISECONDS)) {
-        var peer = peers.get(random.nextInt(peers.size()));
-        var offset =
-            OFFSETS.get(random.nextInt(OFFSETS.size())).multipliedBy(random.nextBoolean() ? 1 : -1);
-        peer.clock().orElseThrow().setOffset(offset);
-        log.add("[%.1f] %s %+d ms".formatted(System.nanoTime() / 1e6, peer, offset.toMillis()));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private Duration jump() {
+    var peer = dice.pick(peers);
+    var offset = dice.pick(OFFSETS).multipliedBy(dice.oneIn(2) ? 1 : -1);
+    peer.clock().orElseThrow().setOffset(offset);
+    log.add("[%.1f] %s %+d ms".formatted(System.nanoTime() / 1e6, peer, offset.toMillis()));
+    return dice.upTo(MAX_PAUSE);
+  }
+
+  /** Sets all clocks right, once the jumps have stopped. */
+  void reset() {
+    peers.forEach(peer -> peer.clock().orElseThrow().setOffset(Duration.ZERO));
   }
 
   int jumps() {
@@ -70,32 +65,14 @@ final class RandomClocks implements AutoCloseable {
   }
 
   /**
-   * Waits, after {@link #close}, until no peer remembers a skew that would affect a later round.
+   * Waits, after {@link #reset}, until no peer remembers a skew that would affect a later round.
    */
   void awaitAgreement(LocalCluster cluster) {
-    if (jumps() > 0) {
-      cluster.awaitTrue(
+    for (var peer : jumps() > 0 ? cluster.peers() : List.<Peer>of()) {
+      cluster.await(
           "agreement of the clocks",
-          HistoryRound.HANG_LIMIT,
-          () -> cluster.peers().stream().allMatch(RandomClocks::seesNoSkew));
+          () -> peer.get("/issues"),
+          issues -> issues.isOk() && !issues.text().contains("CLOCK_SKEW"));
     }
-  }
-
-  private static boolean seesNoSkew(Peer peer) {
-    return peer.get("/issues") instanceof RequestOutcome.Responded given
-        && given.isOk()
-        && !given.text().contains("CLOCK_SKEW");
-  }
-
-  /** Stops the jumps and sets all clocks right. */
-  @Override
-  public void close() {
-    over.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    peers.forEach(peer -> peer.clock().orElseThrow().setOffset(Duration.ZERO));
   }
 }

@@ -2,36 +2,22 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.ClusterView;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the peer failures that replication should tolerate. All tests share one cluster, which is
- * repaired between them.
- */
+/** Tests the peer failures that replication should tolerate. */
 @Tag("long")
 @Timeout(180)
-class ReplicaFaultTest {
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration DEAD_LIMIT = Duration.ofSeconds(60);
+class ReplicaFaultTest extends ClusterTestBase {
   private static final Duration ABSENCE = Duration.ofSeconds(5);
 
   /** Timeout for a JVM start plus the recovery of its replicas. */
@@ -43,45 +29,11 @@ class ReplicaFaultTest {
    */
   private static final Duration STALL = Duration.ofMillis(700);
 
-  @TempDir static Path folder;
-  private static LocalCluster cluster;
+  private LocalCluster cluster;
 
-  @RegisterExtension
-  final AfterTestExecutionCallback told =
-      context -> {
-        if (context.getExecutionException().isPresent()) {
-          System.out.println(context.getDisplayName() + " failed\n" + cluster.state());
-          System.out.println(cluster.logs());
-        }
-      };
-
-  @BeforeAll
-  static void start() {
-    cluster = LocalCluster.direct(folder, 3);
-    cluster.start();
-  }
-
-  @AfterAll
-  static void end() {
-    cluster.close();
-  }
-
-  @AfterEach
-  void mend() {
-    startAll();
-    var asked = cluster.peer(0);
-    asked.collections().ifPresent(names -> names.forEach(name -> asked.drop(name, DEAD_LIMIT)));
-  }
-
-  private static void startAll() {
-    for (var peer : cluster.peers()) {
-      if (peer.isPaused()) {
-        peer.resume();
-      } else if (!peer.process().isAlive()) {
-        peer.launch();
-      }
-    }
-    cluster.awaitAgreement(START_LIMIT);
+  @BeforeEach
+  void takeCluster() {
+    cluster = clusters.shared();
   }
 
   @Test
@@ -89,24 +41,17 @@ class ReplicaFaultTest {
     var collection = ReplicatedCollection.create(cluster, 1, 2, 2);
     var alive = collection.holders().getFirst();
     var killed = collection.holders().getLast();
-    long id = id(killed);
+    long id = killed.id();
 
     killed.kill();
-    collection.upsert(alive, 1, 1, "weak");
+    collection.upsert(alive, 1, 1);
     cluster.awaitTrue(
         "Dead replica",
-        DEAD_LIMIT,
-        () ->
-            collection
-                .states(alive)
-                .flatMap(states -> states.state(0, id))
-                .filter("Dead"::equals)
-                .isPresent());
-    assertThat(collection.upsert(alive, 2, 2, "weak")).matches(RequestOutcome::isOk);
+        () -> collection.shows(alive, layout -> layout.state(0, id).equals("Dead")));
+    collection.write(alive, 2, 2);
 
     killed.launch();
-    collection.awaitActive();
-    collection.awaitEqual();
+    collection.awaitRecovery();
     assertThat(collection.number(killed, 2)).contains(2L);
   }
 
@@ -114,25 +59,23 @@ class ReplicaFaultTest {
   void withoutAMajorityWritesThatNeedOneReplicaAreAnsweredSoon() {
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var alive = cluster.peer(0);
-    assertThat(collection.upsert(alive, 1, 1, "weak")).matches(RequestOutcome::isOk);
+    collection.write(alive, 1, 1);
 
     cluster.peer(1).kill();
     cluster.peer(2).kill();
 
-    assertThat(collection.upsert(alive, 1, 2, "weak")).isInstanceOf(RequestOutcome.Responded.class);
+    collection.upsert(alive, 1, 2).requireArrival();
     var latencies = new ArrayList<Duration>();
     for (long number = 3; number < 10; number++) {
-      long next = number;
-      var later = timed(() -> collection.upsert(alive, 1, next, "weak"));
-      assertThat(later.answer()).matches(RequestOutcome::isOk);
-      latencies.add(later.took());
+      long begin = System.nanoTime();
+      collection.write(alive, 1, number);
+      latencies.add(Waits.since(begin));
     }
-    assertThat(latencies.stream().sorted().toList().get(latencies.size() / 2)).isLessThan(STALL);
+    assertThat(Load.median(latencies)).isLessThan(STALL);
     assertThat(collection.number(alive, 1)).contains(9L);
 
-    startAll();
-    collection.awaitActive();
-    collection.awaitEqual();
+    cluster.revive();
+    collection.awaitRecovery();
     assertThat(collection.number(cluster.peer(1), 1)).contains(9L);
   }
 
@@ -141,13 +84,13 @@ class ReplicaFaultTest {
     var collection = ReplicatedCollection.create(cluster, 1, 2, 1);
     var fresh = collection.holders().getFirst();
     var restarted = collection.holders().getLast();
-    assertThat(collection.upsert(fresh, 1, 1, "weak")).matches(RequestOutcome::isOk);
+    collection.write(fresh, 1, 1);
 
     restarted.kill();
     // The first write detects the missing replica; the last arrives just before the peer starts
     // serving.
     for (long number = 2; number < 20; number++) {
-      assertThat(collection.upsert(fresh, 1, number, "weak")).matches(RequestOutcome::isOk);
+      collection.write(fresh, 1, number);
     }
     restarted.launch();
     long number = 20;
@@ -155,7 +98,7 @@ class ReplicaFaultTest {
     long deadline = System.nanoTime() + BACK_LIMIT.toNanos();
     while (responded < 50 || !collection.seesAllActive(fresh)) {
       assertThat(System.nanoTime()).as("back in time").isLessThan(deadline);
-      assertThat(collection.upsert(fresh, 1, number, "weak")).matches(RequestOutcome::isOk);
+      collection.write(fresh, 1, number);
       var seen = collection.number(restarted, 1);
       if (seen.isPresent()) {
         responded++;
@@ -169,25 +112,20 @@ class ReplicaFaultTest {
   @Test
   void aShardWhoseOnlyReplicaIsNotCompleteNeverReadsAsEmpty() {
     var frozen = bystander();
-    var asked = cluster.running().stream().filter(peer -> peer != frozen).findFirst().orElseThrow();
+    var asked = cluster.others(frozen).getFirst();
     var collection = new ReplicatedCollection(cluster, cluster.newName(), 3, 1);
 
     frozen.pause();
-    collection.ask(asked, 1, Duration.ofSeconds(2));
+    asked.send(Peer.timed(collection.creation(1, "null"), Duration.ofSeconds(2)));
     for (int i = 0; i < 5; i++) {
-      var before = collection.states(asked);
-      var count =
-          asked.send(
-              "POST",
-              "/collections/" + collection.name() + "/points/count?timeout=3",
-              Optional.of("{}"),
-              DEAD_LIMIT);
-      var after = collection.states(asked);
+      var before = collection.layout(asked);
+      var count = asked.post(collection.path() + "/points/count?timeout=3", "{}");
+      var after = collection.layout(asked);
       boolean incomplete =
           before.isPresent()
               && after.isPresent()
-              && !before.get().areActive()
-              && !after.get().areActive();
+              && !before.get().isActive()
+              && !after.get().isActive();
       assertThat(count.isOk() && incomplete).as("%s says %s", after, count).isFalse();
     }
   }
@@ -205,32 +143,22 @@ class ReplicaFaultTest {
     stalls(collection, cluster.leader());
   }
 
-  private static void stalls(ReplicatedCollection collection, Peer frozen) {
+  private void stalls(ReplicatedCollection collection, Peer frozen) {
     var asked = cluster.running().stream().filter(peer -> peer != frozen).toList();
-    for (int point = 1; point <= 60; point++) {
-      assertThat(collection.upsert(asked.getFirst(), point, point, "weak"))
-          .matches(RequestOutcome::isOk);
-    }
+    collection.fill(asked.getFirst(), Load.POINTS, 1);
 
-    ReplicaLoad.Result result;
-    try (var load = ReplicaLoad.start(collection, asked)) {
+    try (var load = new Load(collection, asked)) {
       frozen.pause();
-      int writes = load.writes() + ReplicaLoad.POINTS;
-      int reads = load.reads() + 2 * ReplicaLoad.POINTS;
+      int writes = load.writes() + Load.POINTS;
+      int reads = load.reads() + 2 * Load.POINTS;
       cluster.awaitTrue(
           "a write and a read of every point while the peer is frozen",
-          DEAD_LIMIT,
           () -> load.writes() > writes && load.reads() > reads);
       frozen.resume();
-      result = load.end();
+      load.check(List.of());
+      assertThat(load.median()).as("%s", load).isLessThan(STALL);
     }
-    System.out.println("frozen " + frozen + ": " + result);
-    collection.awaitActive();
-    collection.awaitEqual();
-    assertThat(result.failedReads()).isZero();
-    assertThat(result.failedWrites()).isZero();
-    assertThat(result.medianRead()).isLessThan(STALL);
-    assertThat(result.medianWrite()).isLessThan(STALL);
+    collection.awaitRecovery();
   }
 
   @Test
@@ -238,111 +166,66 @@ class ReplicaFaultTest {
     var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
     var killed = bystander();
     var asked = cluster.running().stream().filter(peer -> peer != killed).toList();
-    for (int point = 1; point <= 60; point++) {
-      assertThat(collection.upsert(asked.getFirst(), point, point, "weak"))
-          .matches(RequestOutcome::isOk);
-    }
-    Duration back;
-    ReplicaLoad.Result result;
-    try (var load = ReplicaLoad.start(collection, asked)) {
+    collection.fill(asked.getFirst(), Load.POINTS, 1);
+    try (var load = new Load(collection, asked)) {
       killed.kill();
-      sleep(ABSENCE);
+      Waits.pause(ABSENCE);
       killed.launch();
-      cluster.awaitTrue("answer", START_LIMIT, () -> killed.get("/healthz").isOk());
-      long from = System.nanoTime();
-      cluster.awaitTrue(
-          "active replicas", BACK_LIMIT, () -> collection.seesAllActive(asked.getFirst()));
-      back = Duration.ofNanos(System.nanoTime() - from);
-      result = load.end();
+      cluster.awaitOk("answer", () -> killed.get("/healthz"));
+      cluster.awaitTrue("active replicas", () -> collection.seesAllActive(asked.getFirst()));
+      load.check(List.of());
     }
-    System.out.println("killed " + killed + ": active again after " + back + ", " + result);
     collection.awaitEqual();
-    assertThat(result.failedReads()).isZero();
-    assertThat(result.failedWrites()).isZero();
   }
 
   @Test
   void strongWritesFailWhileThePeerWithTheHighestIdIsDown() {
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
-    var highest =
-        cluster.running().stream()
-            .max(Comparator.comparingLong(ReplicaFaultTest::id))
-            .orElseThrow();
-    var asked = cluster.running().stream().filter(peer -> peer != highest).findAny().orElseThrow();
-    assertThat(collection.upsert(asked, 1, 1, "strong")).matches(RequestOutcome::isOk);
+    var highest = collection.firstLeader();
+    var asked = cluster.others(highest).getFirst();
+    collection.upsert(asked, 1, 1, "strong").require(200);
 
     highest.kill();
     for (long number = 2; number < 6; number++) {
       assertThat(collection.upsert(asked, 2, number, "strong").isOk()).isFalse();
-      assertThat(collection.upsert(asked, 3, number, "weak")).matches(RequestOutcome::isOk);
+      collection.write(asked, 3, number);
     }
     // The first write may fail while it detects that its leader is down.
     collection.upsert(asked, 4, 1, "medium");
-    assertThat(collection.upsert(asked, 4, 2, "medium")).matches(RequestOutcome::isOk);
+    collection.upsert(asked, 4, 2, "medium").require(200);
 
     highest.launch();
-    cluster.awaitTrue(
-        "strong write", BACK_LIMIT, () -> collection.upsert(asked, 5, 5, "strong").isOk());
-    collection.awaitActive();
-    collection.awaitEqual();
+    cluster.awaitOk("strong write", () -> collection.upsert(asked, 5, 5, "strong"));
+    collection.awaitRecovery();
   }
 
   @Test
-  void ofTwoPeersOneGoesOnWithItsPointsAndRejectsChangesOfMetadata(@TempDir Path own) {
-    try (var two = LocalCluster.direct(own, 2)) {
-      two.start();
-      var collection = ReplicatedCollection.create(two, 2, 2, 1);
-      var alive = two.peer(0);
-      assertThat(collection.upsert(alive, 1, 1, "weak")).matches(RequestOutcome::isOk);
+  void ofTwoPeersOneGoesOnWithItsPointsAndRejectsChangesOfMetadata() {
+    var two = clusters.started(2);
+    var collection = ReplicatedCollection.create(two, 2, 2, 1);
+    var alive = two.peer(0);
+    collection.write(alive, 1, 1);
 
-      two.peer(1).kill();
-      collection.upsert(alive, 1, 2, "weak");
-      collection.upsert(alive, 2, 2, "weak");
-      for (long point = 1; point < 20; point++) {
-        assertThat(collection.upsert(alive, point, point + 100, "weak"))
-            .matches(RequestOutcome::isOk);
-        assertThat(collection.number(alive, point)).contains(point + 100);
-      }
-      var rejected = alive.create("refused", Duration.ofSeconds(2));
-      assertThat(rejected).isInstanceOf(RequestOutcome.Responded.class);
-      assertThat(rejected.isOk()).isFalse();
-
-      two.peer(1).launch();
-      two.awaitAgreement(START_LIMIT);
-      collection.awaitActive();
-      collection.awaitEqual();
-      assertThat(collection.number(two.peer(1), 7)).contains(107L);
+    two.peer(1).kill();
+    collection.upsert(alive, 1, 2);
+    collection.upsert(alive, 2, 2);
+    for (long point = 1; point < 20; point++) {
+      collection.write(alive, point, point + 100);
+      assertThat(collection.number(alive, point)).contains(point + 100);
     }
+    var rejected = alive.create("refused", Duration.ofSeconds(2));
+    assertThat(rejected.requireArrival().isOk()).isFalse();
+
+    two.peer(1).launch();
+    two.awaitAgreement();
+    collection.awaitRecovery();
+    assertThat(collection.number(two.peer(1), 7)).contains(107L);
   }
 
   /** Returns a peer that is neither the leader nor the coordinator's host. */
-  private static Peer bystander() {
+  private Peer bystander() {
     var leader = cluster.leader();
     var host = cluster.coordinatorsHost();
-    return cluster.running().stream()
-        .filter(peer -> peer != leader && peer != host)
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static long id(Peer peer) {
-    return peer.view().map(ClusterView::peerId).orElseThrow();
-  }
-
-  private record Timed(RequestOutcome answer, Duration took) {}
-
-  private static Timed timed(Supplier<RequestOutcome> asked) {
-    long begin = System.nanoTime();
-    var response = asked.get();
-    return new Timed(response, Duration.ofNanos(System.nanoTime() - begin));
-  }
-
-  private static void sleep(Duration length) {
-    try {
-      TimeUnit.NANOSECONDS.sleep(length.toNanos());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    return cluster.others(leader, host).getFirst();
   }
 }

@@ -3,26 +3,20 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.Clusters;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests how telemetry and metrics report replicas while a peer is down. */
 @Timeout(180)
 @Tag("extended")
-class ReplicaTelemetryClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+class ReplicaTelemetryClusterTest extends ClusterTestBase {
   private static final int POINTS = 30;
-
-  @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void aDeadReplicaIsSeenUntilItIsBack() {
@@ -35,16 +29,13 @@ class ReplicaTelemetryClusterTest {
     // replications.
     cluster.awaitTrue(
         "a write that begins at " + asked,
-        LIMIT,
         () -> {
           long before = updatesSent(asked, collection);
-          collection.upsert(asked, 1, 1, "weak");
+          collection.upsert(asked, 1, 1);
           return updatesSent(asked, collection) - before >= 2;
         });
     long earlier = updatesSent(asked, collection);
-    for (int point = 1; point <= POINTS; point++) {
-      assertThat(collection.upsert(asked, point, 1, "weak")).matches(RequestOutcome::isOk);
-    }
+    collection.fill(asked, POINTS, 1);
     assertThat(metrics(asked))
         .contains(
             "cluster_enabled 1",
@@ -57,16 +48,14 @@ class ReplicaTelemetryClusterTest {
     assertThat(shard(asked, collection).at("/local/num_points").asInt()).isEqualTo(POINTS);
     cluster.awaitTrue(
         "two copies of each write in telemetry",
-        LIMIT,
         () -> updatesSent(asked, collection) - earlier >= 2 * POINTS);
 
     away.kill();
     // The replica is marked Dead only when a write fails to reach it.
     cluster.awaitTrue(
         "dead replica in metrics",
-        LIMIT,
         () -> {
-          collection.upsert(asked, 1, 2, "weak");
+          collection.upsert(asked, 1, 2);
           return metrics(asked).contains("collection_dead_replicas 1");
         });
     assertThat(metrics(asked))
@@ -74,29 +63,21 @@ class ReplicaTelemetryClusterTest {
         .anyMatch(line -> line.startsWith("sampo_replica_state") && line.contains("\"Dead\""));
     assertThat(states(asked, collection)).containsExactly("Active", "Dead");
 
-    away.start(LIMIT);
+    away.start();
     collection.awaitActive();
-    cluster.awaitTrue(
-        "no dead replica in metrics",
-        LIMIT,
-        () ->
-            cluster.peers().stream()
-                .allMatch(peer -> metrics(peer).contains("collection_dead_replicas 0")));
+    cluster.awaitAll(
+        "no dead replica in metrics", peer -> metrics(peer).contains("collection_dead_replicas 0"));
     assertThat(states(away, collection)).containsExactly("Active");
   }
 
   private static List<String> metrics(Peer peer) {
-    return peer.get("/metrics") instanceof RequestOutcome.Responded(int status, var text)
-            && status == 200
-        ? text.lines().toList()
-        : List.of();
+    return peer.get("/metrics").text().lines().toList();
   }
 
   /** Returns the peer's telemetry for the collection's only shard. */
   private static JsonNode shard(Peer peer, ReplicatedCollection collection) {
     var response = peer.get("/telemetry?details_level=4");
-    assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
-    for (var one : ((RequestOutcome.Responded) response).result().at("/collections/collections")) {
+    for (var one : response.result().at("/collections/collections")) {
       if (one.path("id").asText().equals(collection.name())) {
         return one.at("/shards/0");
       }

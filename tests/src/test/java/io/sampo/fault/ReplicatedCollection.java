@@ -1,20 +1,29 @@
 package io.sampo.fault;
 
+import io.sampo.harness.Json;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** A test collection with replicas on several peers of a cluster. */
 record ReplicatedCollection(LocalCluster cluster, String name, int shards, int copies) {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(30);
-  private static final Duration ACTIVE_LIMIT = Duration.ofMinutes(3);
-  private static final Duration EQUAL_LIMIT = Duration.ofSeconds(60);
+  private static final int BATCH = 2_000;
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(30);
 
   /** Creates a collection and waits until all of its replicas are Active. */
@@ -26,57 +35,59 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   static ReplicatedCollection create(
       LocalCluster cluster, int shards, int copies, int factor, String metadata) {
     var collection = new ReplicatedCollection(cluster, cluster.newName(), shards, copies);
-    awaitCreation(cluster, peer -> collection.ask(peer, factor, metadata, CREATE_LIMIT));
+    collection.awaitCreation(collection.creation(factor, metadata));
     collection.awaitActive();
     return collection;
   }
 
-  /** Creates a collection that names nothing but its vectors. */
-  static ReplicatedCollection createUnset(LocalCluster cluster) {
-    var name = cluster.newName();
-    var path = "/collections/" + name;
-    var body =
-        "{\"vectors\": {\"size\": %d, \"distance\": \"Euclid\"}}".formatted(PointReads.DIMENSION);
-    awaitCreation(cluster, peer -> peer.send("PUT", path, Optional.of(body), CREATE_LIMIT));
+  /**
+   * Creates a collection that names only its vectors, and its replication factor unless that is 0.
+   */
+  static ReplicatedCollection createUnset(LocalCluster cluster, int copies) {
+    var unknown = new ReplicatedCollection(cluster, cluster.newName(), 0, 0);
+    unknown.awaitCreation(
+        unknown.creationWith(copies == 0 ? "" : ", 'replication_factor': " + copies));
     var params =
-        cluster.await(
-            "parameters",
-            ACTIVE_LIMIT,
-            () ->
-                cluster.running().getFirst().get(path) instanceof RequestOutcome.Responded given
-                        && given.isOk()
-                    ? Optional.of(given.result().at("/config/params"))
-                    : Optional.empty());
+        cluster
+            .awaitOk("parameters", () -> cluster.running().getFirst().get(unknown.path()))
+            .at("/config/params");
     var collection =
-        new ReplicatedCollection(
-            cluster,
-            name,
-            params.path("shard_number").asInt(),
-            params.path("replication_factor").asInt());
+        unknown.with(
+            params.path("shard_number").asInt(), params.path("replication_factor").asInt());
     collection.awaitActive();
     return collection;
   }
 
-  private static void awaitCreation(LocalCluster cluster, Function<Peer, RequestOutcome> create) {
-    cluster.awaitTrue(
-        "collection",
-        HistoryRound.HANG_LIMIT,
-        () -> {
-          var response = create.apply(cluster.running().getFirst());
-          int status = response instanceof RequestOutcome.Responded given ? given.status() : 0;
-          if (status == 400 || status == 422) {
-            throw new AssertionError(response);
-          }
-          return status == 200 || status == 409;
-        });
+  /** Returns the request that creates the collection. */
+  Request creation(int factor, String metadata) {
+    var settings =
+        ", 'shard_number': %d, 'replication_factor': %d, 'write_consistency_factor': %d, 'metadata': %s";
+    return creationWith(settings.formatted(shards, copies, factor, metadata));
+  }
+
+  private Request creationWith(String settings) {
+    var body = "{'vectors': {'size': %d, 'distance': 'Euclid'}%s}";
+    return Request.of("PUT", path(), body.formatted(PointReads.DIMENSION, settings));
+  }
+
+  private void awaitCreation(Request request) {
+    cluster
+        .insist(cluster.running().getFirst(), Peer.timed(request, CREATE_LIMIT))
+        .require(200, 409);
+  }
+
+  /** Returns the same collection after a change of its shards or replicas. */
+  ReplicatedCollection with(int shardCount, int copyCount) {
+    return new ReplicatedCollection(cluster, name, shardCount, copyCount);
+  }
+
+  String path() {
+    return "/collections/" + name;
   }
 
   /** Configures peers, before they start, to retain no WAL history for other replicas. */
   static void forgetLogs(LocalCluster cluster) {
-    for (var peer : cluster.peers()) {
-      peer.set("storage.wal.history_mb", "0");
-      peer.set("storage.optimizers.flush_interval_sec", "1");
-    }
+    cluster.set("storage.wal.history_mb", "0").set("storage.optimizers.flush_interval_sec", "1");
   }
 
   /**
@@ -90,95 +101,153 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
                 || peer.logs("Starting stream_records transfer"));
   }
 
-  /** Sends one create request to a peer, without retries. */
-  RequestOutcome ask(Peer peer, int factor, Duration limit) {
-    return ask(peer, factor, "null", limit);
-  }
-
-  private RequestOutcome ask(Peer peer, int factor, String metadata, Duration limit) {
-    return peer.send(
-        "PUT",
-        "/collections/" + name + "?timeout=" + limit.toSeconds(),
-        Optional.of(
-            "{\"vectors\": {\"size\": %d, \"distance\": \"Euclid\"}, \"shard_number\": %d, \"replication_factor\": %d, \"write_consistency_factor\": %d, \"metadata\": %s}"
-                .formatted(PointReads.DIMENSION, shards, copies, factor, metadata)),
-        limit);
-  }
-
   void drop() {
     cluster.running().getFirst().drop(name, CREATE_LIMIT);
   }
 
-  /** Drops the peer's replica of shard 0. */
-  void dropReplica(Peer peer) {
-    var drop =
-        "{\"drop_replica\": {\"shard_id\": 0, \"peer_id\": %d}}"
-            .formatted(peer.view().orElseThrow().peerId());
-    peer.call("POST", "/collections/" + name + "/cluster", drop, CREATE_LIMIT);
+  /** Sends an operation on the shards, such as {@code start_resharding}. */
+  Response command(Rest asked, String operation, String members) {
+    return asked.send(Layout.command(name, operation, Json.quoted(members)));
   }
 
-  RequestOutcome upsert(Peer peer, long point, long number, String ordering) {
-    return RequestOutcome.to(
-        peer.process().url(),
-        "PUT",
-        "/collections/%s/points?wait=true&ordering=%s".formatted(name, ordering),
-        Optional.of(
-            "{\"points\": [{\"id\": %d, \"vector\": %s, \"payload\": {\"n\": %d}}]}"
-                .formatted(point, PointReads.vector(number), number)),
-        RESPONSE_LIMIT);
+  /** Asks for a transfer of shard 0, such as {@code move_shard}. */
+  Response transfer(Rest asked, String operation, Peer from, Peer to) {
+    return command(
+        asked,
+        operation,
+        "{'shard_id': 0, 'from_peer_id': %d, 'to_peer_id': %d}".formatted(from.id(), to.id()));
+  }
+
+  Response dropReplica(Rest asked, Peer holder) {
+    return command(asked, "drop_replica", "{'shard_id': 0, 'peer_id': %d}".formatted(holder.id()));
+  }
+
+  Response upsert(Rest peer, long point, long number) {
+    return upsert(peer, point, number, "weak");
+  }
+
+  Response upsert(Rest peer, long point, long number, String ordering) {
+    var write = new PointWrite(RecordedWrite.Kind.UPSERT, Set.of(point), number, 0);
+    return peer.within(RESPONSE_LIMIT).send(write.request(name, "wait=true&ordering=" + ordering));
+  }
+
+  /** Sends an upsert that must succeed. */
+  void write(Rest peer, long point, long number) {
+    upsert(peer, point, number).require(200);
+  }
+
+  /** Writes a number to the points from 1 to {@code points}, with a request for each. */
+  void fill(Rest peer, int points, long number) {
+    IntStream.rangeClosed(1, points).forEach(point -> write(peer, point, number));
+  }
+
+  /** Adds whole batches of points, whose ids no {@link Load} uses. */
+  ReplicatedCollection withManyPoints(int points) {
+    IntFunction<String> point =
+        id -> "{'id': %d, 'vector': %s}".formatted(id, PointReads.vector(id));
+    for (int first = BATCH; first < points + BATCH; first += BATCH) {
+      cluster
+          .peer(0)
+          .call("PUT", path() + "/points?wait=true", Json.points(first, first + BATCH, point));
+    }
+    return this;
   }
 
   /** Returns a point's value, 0 if the point does not exist, or empty if the request fails. */
-  Optional<Long> number(Peer peer, long point) {
+  Optional<Long> number(Rest peer, long point) {
     return PointReads.in(retrieve(peer, point))
         .map(found -> PointField.N.in(Optional.ofNullable(found.get(point))));
   }
 
-  RequestOutcome retrieve(Peer peer, long point) {
-    return PointReads.retrieve(peer.process().url(), name, List.of(point), RESPONSE_LIMIT);
+  Response retrieve(Rest peer, long point) {
+    return PointReads.retrieve(peer.within(RESPONSE_LIMIT), name, List.of(point));
   }
 
-  RequestOutcome count(Peer peer) {
-    return RequestOutcome.to(
-        peer.process().url(),
-        "POST",
-        "/collections/" + name + "/points/count",
-        Optional.of("{\"exact\": true}"),
-        RESPONSE_LIMIT);
+  /** Returns all points, or empty if the request fails. */
+  Optional<Map<Long, ExpectedPoint>> scroll(Rest peer) {
+    return PointReads.in(PointReads.scroll(peer.within(RESPONSE_LIMIT), name));
   }
 
-  Optional<ReplicaStates> states(Peer peer) {
-    return ReplicaStates.of(peer, name);
+  /** Repeats a read of some points until it succeeds. */
+  Map<Long, ExpectedPoint> awaitPoints(Rest peer, Collection<Long> points) {
+    return cluster.await("points", () -> PointReads.in(PointReads.retrieve(peer, name, points)));
+  }
+
+  /** Returns whether a peer scrolls through exactly so many points. */
+  boolean has(Rest peer, int points) {
+    return scroll(peer).filter(found -> found.size() == points).isPresent();
+  }
+
+  Response count(Rest peer) {
+    return peer.within(RESPONSE_LIMIT).post(path() + "/points/count", "{'exact': true}");
+  }
+
+  /** Returns the result of a count that must succeed. */
+  int size(Rest peer) {
+    return count(peer).result().path("count").asInt(-1);
+  }
+
+  Optional<Layout> layout(Rest peer) {
+    return Layout.read(peer, name);
+  }
+
+  /** Returns whether a peer responds with a layout that meets a condition. */
+  boolean shows(Rest peer, Predicate<Layout> condition) {
+    return layout(peer).filter(condition).isPresent();
+  }
+
+  /** Returns the replicas that a peer says it has, or none if it does not respond. */
+  List<Layout.Replica> replicasOn(Peer peer) {
+    return peer.view()
+        .flatMap(view -> layout(peer).map(layout -> layout.on(view.peerId())))
+        .orElse(List.of());
   }
 
   /** Returns the running peers that hold at least one replica. */
   List<Peer> holders() {
-    return cluster.running().stream()
-        .filter(peer -> states(peer).filter(states -> !states.local().isEmpty()).isPresent())
-        .toList();
+    return cluster.running().stream().filter(peer -> !replicasOn(peer).isEmpty()).toList();
+  }
+
+  /** Returns the peer that leads the ordered writes of a new shard. */
+  Peer firstLeader() {
+    return Collections.max(holders(), Comparator.comparingLong(Peer::id));
   }
 
   void awaitActive() {
-    cluster.awaitTrue(
-        "active replicas of " + name,
-        ACTIVE_LIMIT,
-        () -> cluster.running().stream().allMatch(this::seesAllActive));
+    cluster.awaitAll("active replicas of " + name, this::seesAllActive);
   }
 
   boolean seesAllActive(Peer peer) {
-    return states(peer)
-        .filter(states -> states.areActive() && states.replicas() == shards * copies)
-        .isPresent();
+    return shows(peer, layout -> layout.isActive() && layout.replicas().size() == shards * copies);
   }
 
   /** Waits until all replicas of each shard have the same content. */
   void awaitEqual() {
-    cluster.awaitTrue(
-        "equal replicas of " + name, EQUAL_LIMIT, () -> areEqual(digests(), shards, copies));
+    cluster.await("equal replicas of " + name, this::digests, all -> areEqual(all, shards, copies));
   }
 
+  /** Waits until all replicas are Active and equal. */
+  void awaitRecovery() {
+    awaitActive();
+    awaitEqual();
+  }
+
+  /** Returns content digests by shard and peer, omitting peers that do not respond. */
   Map<Integer, Map<String, String>> digests() {
-    return ReplicaStates.digests(cluster.running(), name);
+    var digests = new TreeMap<Integer, Map<String, String>>();
+    for (var peer : cluster.running()) {
+      for (var shard :
+          peer.get(path() + "/digest")
+              .ifOk()
+              .map(all -> Json.elements(all.path("shards")))
+              .orElse(List.of())) {
+        var content = shard.path("points_count") + " points " + shard.path("digest").asText();
+        digests
+            .computeIfAbsent(shard.path("shard_id").asInt(), _ -> new TreeMap<>())
+            .put(peer.toString(), content);
+      }
+    }
+    return digests;
   }
 
   /**

@@ -4,48 +4,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.Clusters;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Requests reach a peer as it resumes from a pause, in which it has missed metadata changes. */
 @Tag("long")
 @Timeout(240)
-class ResumedPeerClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final String COLLECTION = "{\"vectors\": {}, \"replication_factor\": 3}";
-  private static final String INDEX = "{\"field_name\": \"a\", \"field_schema\": \"integer\"}";
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+class ResumedPeerClusterTest extends ClusterTestBase {
+  private static final String COLLECTION = "{'vectors': {}, 'replication_factor': 3}";
+  private static final String INDEX = "{'field_name': 'a', 'field_schema': 'integer'}";
 
   @Test
   void requestsFollowAnAliasThatMovedDuringThePause() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     var other = cluster.leader();
-    var paused =
-        cluster.followers().stream()
-            .filter(peer -> !peer.equals(cluster.coordinatorsHost()))
-            .findFirst()
-            .orElseThrow();
-    other.call("PUT", "/collections/old", COLLECTION, LIMIT);
-    other.call("PUT", "/collections/new", COLLECTION, LIMIT);
+    var paused = cluster.others(other, cluster.coordinatorsHost()).getFirst();
+    other.call("PUT", "/collections/old", COLLECTION);
+    other.call("PUT", "/collections/new", COLLECTION);
     upsert(paused, "new", 1);
     assertThat(find(paused, "new", 1)).hasSize(1);
     moveAlias(other, "old");
 
     paused.pause();
     moveAlias(other, "new");
-    var write = send(() -> upsert(paused, "live", 2));
-    var read = send(() -> find(paused, "live", 1));
-    var index = send(() -> paused.call("PUT", "/collections/live/index?wait=true", INDEX, LIMIT));
-    var aliases = send(() -> paused.call("GET", "/aliases", "", LIMIT));
+    var write = Waits.start(() -> upsert(paused, "live", 2));
+    var read = Waits.start(() -> find(paused, "live", 1));
+    var index = Waits.start(() -> paused.call("PUT", "/collections/live/index?wait=true", INDEX));
+    var aliases = Waits.start(() -> paused.read("/aliases"));
     paused.resume();
 
     write.join();
@@ -60,12 +49,8 @@ class ResumedPeerClusterTest {
     });
   }
 
-  private static CompletableFuture<JsonNode> send(Supplier<JsonNode> request) {
-    return CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
-  }
-
   private static JsonNode indexes(Peer peer, String collection) {
-    return peer.call("GET", "/collections/" + collection, "", LIMIT).path("payload_schema");
+    return peer.read("/collections/" + collection).path("payload_schema");
   }
 
   private static void moveAlias(Peer peer, String collection) {
@@ -74,16 +59,15 @@ class ResumedPeerClusterTest {
         {"actions": [{"create_alias": {"collection_name": "%s", "alias_name": "live"}}]}
         """
             .formatted(collection);
-    peer.call("POST", "/collections/aliases", body, LIMIT);
+    peer.call("POST", "/collections/aliases", body);
   }
 
   private static JsonNode upsert(Peer peer, String collection, long id) {
-    var body = "{\"points\": [{\"id\": %d, \"vector\": {}}]}".formatted(id);
-    return peer.call("PUT", "/collections/" + collection + "/points?wait=true", body, LIMIT);
+    var body = "{'points': [{'id': %d, 'vector': {}}]}".formatted(id);
+    return peer.call("PUT", "/collections/" + collection + "/points?wait=true", body);
   }
 
   private static JsonNode find(Peer peer, String collection, long id) {
-    return peer.call(
-        "POST", "/collections/" + collection + "/points", "{\"ids\": [" + id + "]}", LIMIT);
+    return peer.call("POST", "/collections/" + collection + "/points", "{'ids': [" + id + "]}");
   }
 }

@@ -2,23 +2,17 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A removed peer starts on its old disk, serves again and gets replicas. */
 @Timeout(240)
-class ReturningPeerClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+class ReturningPeerClusterTest extends ClusterTestBase {
 
   @Test
   @Tag("long")
@@ -27,7 +21,7 @@ class ReturningPeerClusterTest {
     var collection = ReplicatedCollection.create(cluster, 3, 1, 1);
     balance(cluster, "on");
     var peer = cluster.peer(1);
-    assertThat(collection.upsert(peer, 1, 1, "weak")).matches(RequestOutcome::isOk);
+    collection.write(peer, 1, 1);
 
     drain(cluster.peer(0), peer);
     peer.launch();
@@ -39,18 +33,17 @@ class ReturningPeerClusterTest {
   @Test
   @Tag("long")
   void aPeerReturnsAfterARemovalWhileItWasDownAndAgainAfterADrain() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.started(3);
     balance(cluster, "on");
     var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
     var first = cluster.peer(0);
     var peer = cluster.peer(2);
-    var path = "/cluster/peer/" + ShardCommands.id(peer) + "?force=true";
-    assertThat(collection.upsert(peer, 1, 1, "weak")).matches(RequestOutcome::isOk);
+    var path = "/cluster/peer/" + peer.id() + "?force=true";
+    collection.write(peer, 1, 1);
 
     peer.kill();
-    assertThat(first.send("DELETE", path, Optional.empty(), LIMIT)).matches(RequestOutcome::isOk);
-    assertThat(collection.upsert(first, 1, 2, "weak")).matches(RequestOutcome::isOk);
+    first.delete(path).require(200);
+    collection.write(first, 1, 2);
     peer.launch();
 
     assertServes(collection, peer, 2);
@@ -65,15 +58,11 @@ class ReturningPeerClusterTest {
   }
 
   private static void balance(LocalCluster cluster, String auto) {
-    var body = Optional.of("{\"auto\": \"%s\"}".formatted(auto));
-    assertThat(cluster.peer(0).send("PUT", "/cluster/plan", body, LIMIT))
-        .matches(RequestOutcome::isOk);
+    cluster.peer(0).call("PUT", "/cluster/plan", "{'auto': '%s'}".formatted(auto));
   }
 
   private static void drain(Peer asked, Peer leaving) {
-    var path = "/cluster/peer/%d?drain=true&timeout=60".formatted(ShardCommands.id(leaving));
-    assertThat(asked.send("DELETE", path, Optional.empty(), LIMIT).toString())
-        .contains("\"result\":true");
+    assertThat(asked.remove(leaving.id(), "drain=true&timeout=60").result()).hasToString("true");
     leaving.terminate();
   }
 
@@ -86,11 +75,10 @@ class ReturningPeerClusterTest {
         .cluster()
         .awaitTrue(
             "replicas on " + peer,
-            LIMIT,
             () -> collection.holders().contains(peer) && collection.seesAllActive(peer));
-    collection.cluster().awaitAgreement(LIMIT);
+    collection.cluster().awaitAgreement();
     assertThat(collection.number(peer, 1)).contains(number);
-    assertThat(collection.upsert(peer, 1, number + 1, "weak")).matches(RequestOutcome::isOk);
+    collection.write(peer, 1, number + 1);
     collection.awaitEqual();
     assertThat(peer.logs("is set aside")).isFalse();
   }

@@ -1,33 +1,24 @@
 package io.sampo.fault;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Waits;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.LongSummaryStatistics;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The scheduled backups of a round, in a store that all peers share. */
 final class RoundBackups {
-  private static final Duration LIMIT = HistoryRound.HANG_LIMIT;
+  private static final Duration LIMIT = Waits.LIMIT;
   private static final Duration INTERVAL = Duration.ofSeconds(10);
-
-  /** Covers the rounding of times to milliseconds. */
-  private static final long ROUNDING_NANOS = Duration.ofMillis(2).toNanos();
 
   /** A backup is a read of all points between two values of {@code System.nanoTime}. */
   record Taken(String name, long begin, long end) {}
 
   private final ReplicatedCollection collection;
   private final LocalCluster cluster;
-
-  /** Bounds of the monotonic clock minus the wall clock, with which peers stamp backups. */
-  private final LongSummaryStatistics clockOffset = new LongSummaryStatistics();
+  private final WallClock clock = new WallClock();
 
   RoundBackups(ReplicatedCollection collection) {
     this.collection = collection;
@@ -35,7 +26,7 @@ final class RoundBackups {
   }
 
   void schedule() {
-    compareClocks();
+    clock.compare();
     setInterval(INTERVAL);
   }
 
@@ -46,31 +37,27 @@ final class RoundBackups {
 
   private void setInterval(Duration interval) {
     var body =
-        "{\"collections\": [\"%s\"], \"interval_sec\": %d, \"keep_last\": 1000}"
+        "{'collections': ['%s'], 'interval_sec': %d, 'keep_last': 1000}"
             .formatted(collection.name(), interval.toSeconds());
-    cluster.awaitTrue(
-        "a schedule",
-        LIMIT,
-        () ->
-            cluster.peers().getLast().send("PUT", schedulePath(), Optional.of(body), LIMIT).isOk());
+    cluster.awaitOk("a schedule", () -> cluster.peers().getLast().put(schedulePath(), body));
   }
 
   /** Deletes the schedule once it has made a backup, and returns all of its backups. */
   List<Taken> finish() {
-    var first = cluster.await("a scheduled backup", LIMIT, () -> list().stream().findFirst());
+    var first = cluster.await("a scheduled backup", () -> list().stream().findFirst());
     send(cluster.peer(0), "DELETE", schedulePath());
     for (var peer : cluster.peers()) {
       cluster.awaitTrue(
           "the end of the schedule",
-          LIMIT,
           () ->
-              !require(send(peer, "GET", "/backups/schedules"))
+              !send(peer, "GET", "/backups/schedules")
+                  .result()
                   .findValuesAsText("name")
                   .contains(collection.name()));
       // This also waits for a backup that the peer is still creating.
-      require(send(peer, "POST", path(first) + "/verify"));
+      send(peer, "POST", path(first) + "/verify").require(200);
     }
-    compareClocks();
+    clock.compare();
     return list();
   }
 
@@ -78,64 +65,31 @@ final class RoundBackups {
   void restore(Taken backup, Peer asked) {
     var response = send(asked, "POST", path(backup) + "/restore");
     if (response.text().contains("shards, and the collection has")) {
-      require(send(asked, "DELETE", "/collections/" + collection.name()));
+      send(asked, "DELETE", collection.path()).require(200);
       response = send(asked, "POST", path(backup) + "/restore");
     }
-    require(response);
+    response.require(200);
   }
 
   void delete(Taken backup) {
-    require(send(cluster.peer(0), "DELETE", path(backup)));
+    send(cluster.peer(0), "DELETE", path(backup)).require(200);
   }
 
   private List<Taken> list() {
-    return require(send(cluster.peer(0), "GET", "/backups"))
+    return send(cluster.peer(0), "GET", "/backups")
+        .result()
         .valueStream()
         .filter(backup -> backup.path("schedule").asText().equals(collection.name()))
         .map(backup ->
             new Taken(
                 backup.path("name").asText(),
-                nanos(backup.path("started_at")) + clockOffset.getMin() - ROUNDING_NANOS,
-                nanos(backup.path("captured_at")) + clockOffset.getMax() + ROUNDING_NANOS))
+                clock.earliestNanos(WallClock.millis(backup.path("started_at"))),
+                clock.latestNanos(WallClock.millis(backup.path("captured_at")))))
         .toList();
   }
 
-  private void compareClocks() {
-    long before = System.nanoTime();
-    long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-    clockOffset.accept(before - wall);
-    clockOffset.accept(System.nanoTime() - wall);
-  }
-
-  private static long nanos(JsonNode time) {
-    return TimeUnit.MILLISECONDS.toNanos(Instant.parse(time.asText()).toEpochMilli());
-  }
-
-  /** Repeats a request after a timeout or a server error, which a busy machine can cause. */
-  private RequestOutcome.Responded send(Peer peer, String method, String path) {
-    var reported = new AtomicBoolean();
-    return cluster.await(
-        "response to " + method + " " + path,
-        LIMIT,
-        () -> {
-          var outcome = peer.send(method, path, Optional.empty(), LIMIT);
-          if (outcome instanceof RequestOutcome.Responded given
-              && given.status() < 500
-              && given.status() != 408) {
-            return Optional.of(given);
-          }
-          if (!reported.getAndSet(true)) {
-            System.out.printf("repeating %s %s after %s%n", method, path, outcome);
-          }
-          return Optional.empty();
-        });
-  }
-
-  private static JsonNode require(RequestOutcome.Responded response) {
-    if (!response.isOk()) {
-      throw new AssertionError(response);
-    }
-    return response.result();
+  private Response send(Peer peer, String method, String path) {
+    return cluster.insist(peer, Request.of(method, path, ""));
   }
 
   private String schedulePath() {

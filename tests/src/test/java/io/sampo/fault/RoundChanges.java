@@ -1,20 +1,18 @@
 package io.sampo.fault;
 
+import io.sampo.harness.Workers;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * The change stream of a round. One consumer reads throughout, and another only at the end. In half
  * of the rounds, points are added that have expired, which only the consumers see.
  */
-final class RoundChanges implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(5);
+final class RoundChanges {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
   static final long FIRST_EXPIRED_ID = 1000;
 
   private final ReplicatedCollection collection;
@@ -22,8 +20,6 @@ final class RoundChanges implements AutoCloseable {
   private final boolean expires;
   private final ChangeConsumer steady;
   private final ChangeConsumer late;
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread writer = new Thread(this::writeExpired, "expired points");
 
   private RoundChanges(
       ReplicatedCollection collection, List<Peer> peers, long seed, boolean expires) {
@@ -38,41 +34,25 @@ final class RoundChanges implements AutoCloseable {
   static RoundChanges enable(ReplicatedCollection collection, List<Peer> peers, long seed) {
     boolean expires = seed / 2 % 2 == 0;
     var body =
-        "{\"metadata\": {\"sampo_changes\": {\"retain_sec\": 3600}%s}}"
-            .formatted(expires ? ", \"sampo_expiry\": {\"field\": \"at\", \"after_sec\": 0}" : "");
+        "{'metadata': {'sampo_changes': {'retain_sec': 3600}%s}}"
+            .formatted(expires ? ", 'sampo_expiry': {'field': 'at', 'after_sec': 0}" : "");
     collection
         .cluster()
-        .awaitTrue(
-            "a change stream",
-            HistoryRound.HANG_LIMIT,
-            () ->
-                peers
-                    .getFirst()
-                    .send("PATCH", "/collections/" + collection.name(), Optional.of(body), LIMIT)
-                    .isOk());
+        .awaitOk("a change stream", () -> peers.getFirst().send("PATCH", collection.path(), body));
     return new RoundChanges(collection, peers, seed, expires);
   }
 
-  void start() {
-    steady.start();
+  void start(Workers workers) {
+    steady.start(workers);
     if (expires) {
-      writer.start();
+      workers.repeat(Duration.ofSeconds(1), turn -> writeExpired(FIRST_EXPIRED_ID + turn));
     }
   }
 
-  private void writeExpired() {
-    try {
-      for (long id = FIRST_EXPIRED_ID; !over.await(1, TimeUnit.SECONDS); id++) {
-        var body =
-            "{\"points\": [{\"id\": %d, \"vector\": %s, \"payload\": {\"at\": \"2001-01-01T00:00:00Z\"}}]}"
-                .formatted(id, PointReads.vector(id));
-        peers
-            .get((int) (id % peers.size()))
-            .send("PUT", "/collections/" + collection.name() + "/points", Optional.of(body), LIMIT);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+  private void writeExpired(long id) {
+    var body = "{'points': [{'id': %d, 'vector': %s, 'payload': {'at': '2001-01-01T00:00:00Z'}}]}";
+    var peer = peers.get((int) (id % peers.size())).within(LIMIT);
+    peer.put(collection.path() + "/points", body.formatted(id, PointReads.vector(id)));
   }
 
   /** Checks both consumers, as in {@link ChangeConsumer#check}. */
@@ -91,16 +71,5 @@ final class RoundChanges implements AutoCloseable {
         steady.countDeleted(FIRST_EXPIRED_ID),
         "change_gap",
         steady.countGaps() + late.countGaps());
-  }
-
-  @Override
-  public void close() {
-    over.countDown();
-    steady.close();
-    try {
-      writer.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -10,15 +10,14 @@ import java.util.Map;
 /**
  * The result of a consistency test round.
  *
- * @param commands accepted operator commands and clock jumps, by type
+ * @param counts the writes by their outcome, the reads, and what else has happened
  * @param excused stale reads that a partition permits
  * @param details the history that led to each violation
  */
 record RoundReport(
     RoundSettings settings,
-    Map<ClusterFault, Integer> faults,
-    Map<String, Integer> commands,
-    OperationCounts counts,
+    Map<String, Long> faults,
+    Map<String, Long> counts,
     List<Failover> failovers,
     Duration recovery,
     int excused,
@@ -26,7 +25,6 @@ record RoundReport(
     String details) {
 
   RoundReport {
-    faults = Map.copyOf(faults);
     failovers = List.copyOf(failovers);
     wrong = List.copyOf(wrong);
   }
@@ -37,11 +35,10 @@ record RoundReport(
 
   @Override
   public String toString() {
-    return "%s: %s; %s; %s, %d old while cut off; %swell after %.1f s; %s"
+    return "%s: %s; %s, %d old while cut off; %swell after %.1f s; %s"
         .formatted(
             settings,
-            Nemesis.names(faults),
-            commands,
+            faults,
             counts,
             excused,
             failovers.isEmpty() ? "" : "writes resumed " + failovers + " after a kill; ",

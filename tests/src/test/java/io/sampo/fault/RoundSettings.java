@@ -1,15 +1,19 @@
 package io.sampo.fault;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Options;
+import io.sampo.harness.Options.Consistency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The parameters of a consistency test round.
  *
- * @param copies replication factor, or 0 for a collection without any setting
+ * @param shards 0 for an <i>unset</i> collection, which names at most its replication factor
+ * @param copies replication factor, or 0 if it is not named
  * @param factor write consistency factor
  * @param ordering the write ordering of all writes, or {@code mixed}
  * @param linearizable whether the collection is, and its history is checked for that
@@ -31,48 +35,55 @@ record RoundSettings(
     faults = Set.copyOf(faults);
   }
 
-  /** Creates the settings of a round with the default consistency. */
-  RoundSettings(
-      long seed,
-      int shards,
-      int copies,
-      int factor,
-      String ordering,
-      Duration length,
-      Set<ClusterFault> faults) {
-    this(seed, shards, copies, factor, ordering, length, faults, false);
-  }
-
   /** Chooses random settings from the seed. */
   static RoundSettings drawn(long seed, Duration length, Set<ClusterFault> faults) {
-    var random = new Random(seed * 77_003L);
+    var dice = new Dice(seed);
     return new RoundSettings(
         seed,
-        random.nextInt(1, 4),
-        random.nextInt(2, 4),
-        random.nextInt(1, 3),
-        ORDERINGS.get(random.nextInt(ORDERINGS.size())),
+        dice.between(1, 3),
+        dice.between(2, 3),
+        dice.between(1, 2),
+        dice.pick(ORDERINGS),
         length,
-        faults);
+        faults,
+        false);
   }
 
-  /**
-   * Returns the settings of a round whose collection and writes have none, and that loses disks.
-   */
-  static RoundSettings unset(long seed, Duration length, Set<ClusterFault> faults) {
-    return new RoundSettings(seed, 0, 0, 0, "weak", length, faults);
+  /** Returns a soak's round. Only an unset one loses disks. */
+  static RoundSettings of(Options options, long seed, Set<ClusterFault> faults) {
+    var length = Duration.ofSeconds(options.seconds);
+    boolean isFree =
+        Stream.of(options.replicas, options.factor, options.ordering).allMatch(Optional::isEmpty);
+    var bySeed =
+        isFree && seed % 4 == 0
+            ? Consistency.UNSET
+            : seed % 2 == 0 ? Consistency.DEFAULT : Consistency.LINEARIZABLE;
+    var consistency = options.consistency.orElse(bySeed);
+    if (consistency == Consistency.UNSET) {
+      // The previous release keeps one replica by default, which no partition can make stale.
+      int copies = options.launcher.isPresent() && new Dice(seed).oneIn(2) ? options.peers() : 0;
+      return new RoundSettings(
+          seed, 0, options.replicas.orElse(copies), 0, "weak", length, faults, false);
+    }
+    var drawn = drawn(seed, length, ClusterFault.except(faults, ClusterFault::losesDisk));
+    boolean linearizable = consistency == Consistency.LINEARIZABLE;
+    return new RoundSettings(
+        seed,
+        drawn.shards,
+        options.replicas.orElse(drawn.copies),
+        options.factor.orElse(drawn.factor),
+        options.ordering.orElse(linearizable ? "mixed" : drawn.ordering),
+        length,
+        drawn.faults,
+        linearizable);
   }
 
   boolean isUnset() {
-    return copies == 0;
+    return shards == 0;
   }
 
   RoundSettings copies(int number, int needed) {
     return new RoundSettings(seed, shards, number, needed, ordering, length, faults, linearizable);
-  }
-
-  RoundSettings ordering(String all) {
-    return new RoundSettings(seed, shards, copies, factor, all, length, faults, linearizable);
   }
 
   /** Returns the same round with a linearizable collection, and every ordering. */
@@ -85,7 +96,8 @@ record RoundSettings(
    * seed of a soak, and so take those faults in turn.
    */
   Optional<ClusterFault> openingFault() {
-    return Optional.of(Nemesis.OF_DISKS.get(Math.floorMod(seed / 2, Nemesis.OF_DISKS.size())))
+    var ofDisks = Stream.of(ClusterFault.values()).filter(ClusterFault::needsDisk).toList();
+    return Optional.of(ofDisks.get(Math.floorMod(seed / 2, ofDisks.size())))
         .filter(fault -> linearizable && faults.contains(fault));
   }
 
@@ -94,8 +106,8 @@ record RoundSettings(
     if (!linearizable) {
       return "{}";
     }
-    return "{\"sampo_consistency\": \"linearizable\"%s}"
-        .formatted(needsTwoInSync() ? ", \"sampo_min_in_sync\": 2" : "");
+    return "{'sampo_consistency': 'linearizable'%s}"
+        .formatted(needsTwoInSync() ? ", 'sampo_min_in_sync': 2" : "");
   }
 
   private boolean needsTwoInSync() {
@@ -105,7 +117,8 @@ record RoundSettings(
   @Override
   public String toString() {
     if (isUnset()) {
-      return "seed %d: no settings, %d s".formatted(seed, length.toSeconds());
+      var but = copies == 0 ? "" : " but " + copies + " replicas";
+      return "seed %d: no settings%s, %d s".formatted(seed, but, length.toSeconds());
     }
     return "seed %d: %d shards of %d replicas, factor %d, %s ordering, %s%s%d s"
         .formatted(

@@ -2,53 +2,41 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Clusters;
-import io.sampo.peers.RequestOutcome;
-import java.time.Duration;
+import io.sampo.harness.Response;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterTestBase;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a pause of the peer that holds a shard's only replica. */
 @Timeout(240)
 @Tag("extended")
-class SilentPeerClusterTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+class SilentPeerClusterTest extends ClusterTestBase {
 
   @Test
   void requestsWaitForAPausedPeer() {
     var cluster = clusters.shared();
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
     var holder = collection.holders().getFirst();
-    assertThat(collection.upsert(holder, 1, 1, "weak")).matches(RequestOutcome::isOk);
+    collection.write(holder, 1, 1);
     holder.pause();
     var asked = cluster.running().getFirst();
-    var path = "/collections/" + collection.name() + "/points/count?timeout=";
+    var path = collection.path() + "/points/count?timeout=";
 
-    var patient = inBackground(() -> asked.send("POST", path + 60, Optional.of("{}"), TIMEOUT));
-    var write = inBackground(() -> collection.upsert(asked, 1, 2, "weak"));
-    var info = inBackground(() -> asked.get("/collections/" + collection.name()));
-    var backup = inBackground(() -> asked.send("POST", "/backups", Optional.empty(), TIMEOUT));
-    var hasty = asked.send("POST", path + 2, Optional.of("{}"), TIMEOUT);
+    var patient = Waits.start(() -> asked.post(path + 60, "{}"));
+    var write = Waits.start(() -> collection.upsert(asked, 1, 2));
+    var info = Waits.start(() -> asked.get(collection.path()));
+    var backup = Waits.start(() -> asked.post("/backups", ""));
+    var hasty = asked.post(path + 2, "{}");
     holder.resume();
 
     assertThat(hasty.toString()).containsAnyOf("sends no heartbeats", "Timeout");
     assertThat(List.of(patient.join(), write.join(), info.join(), backup.join()))
-        .allMatch(RequestOutcome::isOk);
+        .allMatch(Response::isOk);
     assertThat(patient.join().toString()).contains("\"count\":1");
-    var name = ((RequestOutcome.Responded) backup.join()).result().path("name").asText();
-    assertThat(asked.send("DELETE", "/backups/" + name, Optional.empty(), TIMEOUT))
-        .matches(RequestOutcome::isOk);
-  }
-
-  private static CompletableFuture<RequestOutcome> inBackground(Supplier<RequestOutcome> request) {
-    return CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
+    var name = backup.join().result().path("name").asText();
+    asked.delete("/backups/" + name).require(200);
   }
 }

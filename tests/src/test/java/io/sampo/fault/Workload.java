@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import io.sampo.fault.RecordedWrite.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
+import io.sampo.harness.Dice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,11 +19,11 @@ sealed interface Workload {
   /** Returns, for each client of a peer, the percentage of its operations that are reads. */
   List<Integer> readPercentages();
 
-  Duration nextPause(Random random);
+  Duration nextPause(Dice dice);
 
-  Set<Long> nextRead(Random random);
+  Set<Long> nextRead(Dice dice);
 
-  PointWrite nextWrite(Random random, long value);
+  PointWrite nextWrite(Dice dice, long value);
 
   /** Notes the value of {@link PointField#N} that a client has read. */
   void onRead(long point, long number);
@@ -47,35 +47,35 @@ sealed interface Workload {
     }
 
     @Override
-    public Duration nextPause(Random random) {
+    public Duration nextPause(Dice dice) {
       return Duration.ofMillis(4);
     }
 
     @Override
-    public Set<Long> nextRead(Random random) {
-      return points(random);
+    public Set<Long> nextRead(Dice dice) {
+      return points(dice);
     }
 
     @Override
-    public PointWrite nextWrite(Random random, long value) {
-      var kind = kind(random);
+    public PointWrite nextWrite(Dice dice, long value) {
+      var kind = kind(dice);
       var last = seen;
       return kind == Kind.DELETE_IF
           ? new PointWrite(kind, Set.of(last.point()), value, last.number())
-          : new PointWrite(kind, points(random), value, 0);
+          : new PointWrite(kind, points(dice), value, 0);
     }
 
-    private static Set<Long> points(Random random) {
+    private static Set<Long> points(Dice dice) {
       var points = new TreeSet<Long>();
-      int count = random.nextInt(1, MAX_BATCH + 1);
+      int count = dice.between(1, MAX_BATCH);
       for (int i = 0; i < count; i++) {
-        points.add(random.nextInt(random.nextBoolean() ? HOT : POINTS) + 1L);
+        points.add(dice.below(dice.oneIn(2) ? HOT : POINTS) + 1L);
       }
       return points;
     }
 
-    private static Kind kind(Random random) {
-      int drawn = random.nextInt(100);
+    private static Kind kind(Dice dice) {
+      int drawn = dice.below(100);
       if (drawn < 45) {
         return Kind.UPSERT;
       }
@@ -86,7 +86,7 @@ sealed interface Workload {
         return Kind.OVERWRITE;
       }
       if (drawn < 95) {
-        return random.nextBoolean() ? Kind.SET_A : Kind.SET_B;
+        return dice.oneIn(2) ? Kind.SET_A : Kind.SET_B;
       }
       return Kind.DELETE_IF;
     }
@@ -138,33 +138,33 @@ sealed interface Workload {
     }
 
     @Override
-    public Duration nextPause(Random random) {
-      return Duration.ofMillis(random.nextInt(60));
+    public Duration nextPause(Dice dice) {
+      return Duration.ofMillis(dice.below(60));
     }
 
     @Override
-    public Set<Long> nextRead(Random random) {
-      return random.nextInt(4) > 0
-          ? Set.of(hotPoint(random))
+    public Set<Long> nextRead(Dice dice) {
+      return dice.below(4) > 0
+          ? Set.of(hotPoint(dice))
           : Set.copyOf(
-              List.of(hotPoint(random), 1 + random.nextLong(windowStart() + HOT) % POINTS));
+              List.of(hotPoint(dice), 1 + (long) dice.below((int) windowStart() + HOT) % POINTS));
     }
 
     @Override
-    public PointWrite nextWrite(Random random, long value) {
-      var kind = KINDS.get(random.nextInt(KINDS.size()));
-      long point = hotPoint(random);
+    public PointWrite nextWrite(Dice dice, long value) {
+      var kind = dice.pick(KINDS);
+      long point = hotPoint(dice);
       long expected = kind.compares() ? seen.getOrDefault(point, value) : 0;
       // Other kinds could change one point of a batch and fail for another.
       var points =
-          kind.isUnconditional() && random.nextInt(4) == 0
-              ? Set.copyOf(List.of(point, hotPoint(random)))
+          kind.isUnconditional() && dice.oneIn(4)
+              ? Set.copyOf(List.of(point, hotPoint(dice)))
               : Set.of(point);
       return new PointWrite(kind, points, value, expected);
     }
 
-    private long hotPoint(Random random) {
-      return 1 + (windowStart() + random.nextInt(HOT)) % POINTS;
+    private long hotPoint(Dice dice) {
+      return 1 + (windowStart() + dice.below(HOT)) % POINTS;
     }
 
     private long windowStart() {

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.ClusterView;
-import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +15,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs twelve peers in three zones, and kills the zone of the Raft leader between writes. */
 @Tag("long")
 @Timeout(900)
-class ZoneLossClusterTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+class ZoneLossClusterTest extends ClusterTestBase {
 
   private final List<Long> acknowledged = new ArrayList<>();
   private int attempts;
@@ -35,11 +30,10 @@ class ZoneLossClusterTest {
     for (var peer : cluster.peers()) {
       peer.set("cluster.zone", zone(peer));
       peer.set("cluster.recovery.grace_s", "15");
-      peer.start(LIMIT);
+      peer.start();
     }
     cluster.awaitTrue(
         "all zones published",
-        LIMIT,
         () ->
             overview(cluster.peer(0)).findValues("zone").stream()
                     .filter(JsonNode::isTextual)
@@ -51,12 +45,11 @@ class ZoneLossClusterTest {
     var staying = cluster.peers().stream().filter(peer -> !zone(peer).equals(lostZone)).toList();
 
     cluster.awaitTrue(
-        "writes", LIMIT, () -> write(collection, cluster.peers()) && acknowledged.size() >= 48);
+        "writes", () -> write(collection, cluster.peers()) && acknowledged.size() >= 48);
 
     cluster.peers().stream().filter(peer -> !staying.contains(peer)).forEach(Peer::kill);
     cluster.awaitTrue(
         "full replication",
-        LIMIT,
         () -> write(collection, staying) && isFullyReplicated(collection, staying));
 
     System.out.printf("%d of %d writes were acknowledged%n", acknowledged.size(), attempts);
@@ -67,24 +60,20 @@ class ZoneLossClusterTest {
     awaitVoters(cluster, List.of(2L, 3L));
 
     var learner = staying.stream().filter(peer -> !votes(peer)).findFirst().orElseThrow();
-    assertThat(learner.create(cluster.newName(), Duration.ofSeconds(60)))
-        .matches(RequestOutcome::isOk);
+    learner.create(cluster.newName(), Duration.ofSeconds(60)).require(200);
     assertThat(overview(learner).findValues("voter")).filteredOn(JsonNode::asBoolean).hasSize(5);
   }
 
   /** Writes a new point through the next peer, and returns true if that is acknowledged. */
   private boolean write(ReplicatedCollection collection, List<Peer> peers) {
     long point = ++attempts;
-    return collection.upsert(peers.get(attempts % peers.size()), point, point, "weak").isOk()
+    return collection.upsert(peers.get(attempts % peers.size()), point, point).isOk()
         && acknowledged.add(point);
   }
 
   private static boolean isFullyReplicated(ReplicatedCollection collection, List<Peer> peers) {
     return peers.stream().allMatch(collection::seesAllActive)
-        && peers.stream()
-                .flatMap(peer -> collection.states(peer).stream())
-                .mapToInt(states -> states.local().size())
-                .sum()
+        && peers.stream().mapToInt(peer -> collection.replicasOn(peer).size()).sum()
             == collection.shards() * collection.copies();
   }
 
@@ -97,15 +86,12 @@ class ZoneLossClusterTest {
   }
 
   private static JsonNode overview(Peer peer) {
-    return peer.get("/cluster/overview") instanceof RequestOutcome.Responded response
-        ? response.result()
-        : MissingNode.getInstance();
+    return peer.get("/cluster/overview").ifOk().orElse(MissingNode.getInstance());
   }
 
   private static void awaitVoters(LocalCluster cluster, List<Long> perZone) {
     cluster.awaitTrue(
         "voters per zone " + perZone,
-        LIMIT,
         () ->
             cluster.running().stream()
                 .filter(ZoneLossClusterTest::votes)

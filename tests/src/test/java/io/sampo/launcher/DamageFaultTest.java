@@ -2,20 +2,17 @@ package io.sampo.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Json;
+import io.sampo.harness.Rest;
+import io.sampo.peers.LocalCluster;
 import io.sampo.storage.keyvalue.LevelDbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,9 +35,8 @@ class DamageFaultTest {
 
   @BeforeAll
   static void storeDataAndStop() throws IOException {
-    try (var server = SampoProcess.start(template, Map.of("SAMPO_BUILD", "never"));
-        var http = new RawHttpClient(server.url())) {
-      fill(http, "kept");
+    try (var server = SampoProcess.start(template, Map.of("SAMPO_BUILD", "never"))) {
+      fill(server, "kept");
       assertThat(server.stop()).isZero();
     }
   }
@@ -48,32 +44,23 @@ class DamageFaultTest {
   @BeforeEach
   void copyStoredData() throws IOException {
     storage = folder.resolve("storage");
-    try (var files = Files.walk(template.resolve("storage"))) {
-      for (var file : files.toList()) {
-        Files.copy(file, folder.resolve(template.relativize(file)));
-      }
-    }
+    LocalCluster.copy(template.resolve("storage"), storage);
   }
 
-  private static void fill(RawHttpClient http, String collection) throws IOException {
+  private static void fill(Rest server, String collection) {
     var path = "/collections/" + collection;
-    send(http, path, "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}");
-    var points =
-        IntStream.range(0, POINTS)
-            .mapToObj("{\"id\": %1$d, \"vector\": [%1$d, 1]}"::formatted)
-            .collect(Collectors.joining(", ", "{\"points\": [", "]}"));
-    send(http, path + "/points?wait=true", points);
+    server.call("PUT", path, "{'vectors': {'size': 2, 'distance': 'Dot'}}");
+    server.call(
+        "PUT",
+        path + "/points?wait=true",
+        Json.points(0, POINTS, "{'id': %1$d, 'vector': [%1$d, 1]}"::formatted));
   }
 
   @Test
   void damagedCollectionsAreSetAsideAndCanBeRestoredOrDeleted() throws IOException {
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
-      try (var http = new RawHttpClient(server.url())) {
-        for (var name : List.of("flipped", "no_manifest", "healthy")) {
-          fill(http, name);
-        }
-      }
-      var made = new ObjectMapper().readTree(call(server, "POST", "/collections/kept/snapshots"));
+      List.of("flipped", "no_manifest", "healthy").forEach(name -> fill(server, name));
+      var made = server.post("/collections/kept/snapshots", "{}").json();
       var file = folder.resolve("snapshots/kept").resolve(made.at("/result/name").asText());
       server.stop();
       Files.write(vectors("kept"), new byte[] {1, 2, 3});
@@ -88,21 +75,19 @@ class DamageFaultTest {
       server.start();
       assertThat(count(server, "healthy")).contains("\"count\":" + POINTS);
       assertThat(count(server, "kept")).contains("set aside", "vectors-");
-      assertThat(call(server, "GET", "/issues"))
+      assertThat(server.get("/issues").require(200).text())
           .contains("SHARD_SET_ASIDE/kept/0", "SHARD_SET_ASIDE/flipped/0", "manifest.json")
           .doesNotContain("SHARD_SET_ASIDE/healthy");
-      assertThat(call(server, "GET", "/cluster/overview"))
+      assertThat(server.get("/cluster/overview").require(200).text())
           .contains("\"collection\":\"kept\",\"shard_id\":0", "no_manifest/0/manifest.json");
       assertThat(vectors("flipped")).hasBinaryContent(flipped);
 
       Files.write(manifest, savedManifest);
-      assertThat(call(server, "DELETE", "/collections/flipped")).contains("\"result\":true");
-      try (var http = new RawHttpClient(server.url())) {
-        send(
-            http,
-            "/collections/kept/snapshots/recover",
-            "{\"location\": \"" + file.toUri() + "\"}");
-      }
+      assertThat(server.delete("/collections/flipped").text()).contains("\"result\":true");
+      server.call(
+          "PUT",
+          "/collections/kept/snapshots/recover",
+          "{'location': '%s'}".formatted(file.toUri()));
       server.kill();
       assertThat(server.output().substring(earlierOutput))
           .contains("Started with 3 of this node's shards set aside")
@@ -110,18 +95,12 @@ class DamageFaultTest {
       server.start();
       assertThat(count(server, "kept")).contains("\"count\":" + POINTS);
       assertThat(count(server, "no_manifest")).contains("\"count\":" + POINTS);
-      assertThat(call(server, "GET", "/issues")).doesNotContain("SHARD_SET_ASIDE");
+      assertThat(server.get("/issues").require(200).text()).doesNotContain("SHARD_SET_ASIDE");
     }
   }
 
-  private static String count(SampoProcess server, String collection) throws IOException {
-    return call(server, "POST", "/collections/" + collection + "/points/count");
-  }
-
-  private static String call(SampoProcess server, String method, String path) throws IOException {
-    try (var http = new RawHttpClient(server.url())) {
-      return http.send(method, path, Optional.of("{}").filter(_ -> method.equals("POST"))).text();
-    }
+  private static String count(Rest server, String collection) {
+    return server.post("/collections/" + collection + "/points/count", "{}").text();
   }
 
   @Test
@@ -160,25 +139,17 @@ class DamageFaultTest {
   @Tag("long")
   void metadataThatAreGoneEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
-    delete(metadata);
+    LocalCluster.delete(metadata);
 
     startFails(metadata);
   }
 
   @Test
   void aShardWhoseWalIsGoneIsSetAside() throws IOException {
-    delete(storage.resolve("journal"));
+    LocalCluster.delete(storage.resolve("journal"));
 
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
       assertThat(count(server, "kept")).contains("set aside", "removed or replaced");
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (var files = Files.walk(folder)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 
@@ -191,10 +162,8 @@ class DamageFaultTest {
     Files.writeString(config, "nonsense");
     Files.delete(replica);
 
-    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"));
-        var http = new RawHttpClient(server.url())) {
-      assertThat(http.send("POST", "/collections/kept/points/count", Optional.of("{}")).text())
-          .contains("\"count\":" + POINTS);
+    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
+      assertThat(count(server, "kept")).contains("\"count\":" + POINTS);
     }
   }
 
@@ -212,10 +181,5 @@ class DamageFaultTest {
           .findFirst()
           .orElseThrow();
     }
-  }
-
-  private static void send(RawHttpClient http, String path, String body) throws IOException {
-    var response = http.send("PUT", path, Optional.of(body));
-    assertThat(response.status()).as(response.text()).isEqualTo(200);
   }
 }

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher and the build's scripts in an unbuilt tree, with mocks of Maven and the JVM. */
 class FirstStartTest {
-  private static final Path ROOT =
-      SampoProcess.launcher().orElseThrow().resolveSibling("..").normalize();
+  private static final Path ROOT = SampoProcess.inTree("");
 
   @TempDir Path tree;
 

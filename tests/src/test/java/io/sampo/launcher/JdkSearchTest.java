@@ -1,12 +1,13 @@
 package io.sampo.launcher;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,19 +51,12 @@ class JdkSearchTest {
     assertThat(file.toFile().setExecutable(true)).isTrue();
   }
 
-  private String search() throws IOException {
-    var process =
-        new ProcessBuilder(
-                "bash",
-                "-euo",
-                "pipefail",
-                "-c",
-                "PATH=$1:$PATH; . \"$2\"; find_jdk rare-tool; echo \"$jdk\"",
-                "-",
-                folder.resolve("shims").toString(),
-                SampoProcess.launcher().orElseThrow().resolveSibling("jdk").toString())
-            .redirectErrorStream(true)
-            .start();
-    return new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+  private String search() {
+    var script = "PATH=$1:$PATH; . \"$2\"; find_jdk rare-tool; echo \"$jdk\"";
+    var arguments = List.of(folder.resolve("shims"), SampoProcess.inTree("bin/jdk"));
+    return Program.of("bash", "-euo", "pipefail", "-c", script, "-", arguments)
+        .run()
+        .output()
+        .strip();
   }
 }

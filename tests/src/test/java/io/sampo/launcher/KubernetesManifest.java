@@ -1,13 +1,12 @@
 package io.sampo.launcher;
 
 import io.sampo.contract.SampoProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.io.function.Uncheck;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -17,28 +16,20 @@ record KubernetesManifest(String name, List<Map<?, ?>> objects) {
   /** Reads a file of {@code k8s/}. */
   static KubernetesManifest read(String name) {
     var objects = new ArrayList<Map<?, ?>>();
-    try {
-      var text = Files.readString(folder().resolve(name));
-      for (var object : new Load(LoadSettings.builder().build()).loadAllFromString(text)) {
-        objects.add((Map<?, ?>) object);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    var text = Uncheck.get(() -> Files.readString(folder().resolve(name)));
+    for (var object : new Load(LoadSettings.builder().build()).loadAllFromString(text)) {
+      objects.add((Map<?, ?>) object);
     }
     return new KubernetesManifest(name, objects);
   }
 
   static Path folder() {
-    return tree().resolve("k8s");
-  }
-
-  private static Path tree() {
-    return SampoProcess.launcher().orElseThrow().resolve("../..").normalize();
+    return SampoProcess.inTree("k8s");
   }
 
   /** Returns the distribution directory, which is {@code /sampo} in a pod. */
   static Path home() {
-    return tree().resolve("node/target/dist");
+    return SampoProcess.inTree("node/target/dist");
   }
 
   /** Returns the objects of the given kind. */

@@ -2,14 +2,17 @@ package io.sampo.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import io.sampo.contract.RawHttpClient;
+import com.sun.net.httpserver.HttpHandler;
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Json;
+import io.sampo.harness.Program;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
+import io.sampo.harness.Website;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,14 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +42,7 @@ class LauncherTest {
   private static final int BATCH = 10_000;
 
   @TempDir private static Path sharedFolder;
-  private static SampoProcess shared;
+  @AutoClose private static SampoProcess shared;
 
   @TempDir Path folder;
 
@@ -61,36 +60,27 @@ class LauncherTest {
                 "-Xmx200m"));
   }
 
-  @AfterAll
-  static void stop() {
-    shared.close();
-  }
-
   /** Returns a running server without collections, which a test may leave stopped. */
-  private static SampoProcess sharedServer() throws IOException {
+  private static SampoProcess sharedServer() {
     if (!shared.isAlive()) {
       shared.start();
     }
-    try (var http = new RawHttpClient(shared.url())) {
-      http.send("DELETE", "/collections/kept", Optional.empty());
-    }
+    shared.delete("/collections/kept");
     return shared;
   }
 
   @Test
   void answersHealthIdentityAndReadinessAndMarksThatItIsReady() throws IOException {
     var server = sharedServer();
-    try (var http = new RawHttpClient(server.url())) {
-      assertThat(get(http, "/healthz")).isEqualTo("200 healthz check passed");
-      assertThat(get(http, "/livez")).isEqualTo("200 healthz check passed");
-      assertThat(get(http, "/readyz")).isEqualTo("200 all shards are ready");
-      assertThat(get(http, "/"))
-          .matches(
-              "200 \\{\"title\":\"qdrant - vector search"
-                  + " engine\",\"version\":\"1.21.0\",\"commit\":\"[0-9a-f]{40}\"}");
-      awaitLine(server, "All shards are ready");
-      assertThat(sharedFolder.resolve(".qdrant-initialized")).isEmptyFile();
-    }
+    assertThat(get(server, "/healthz")).isEqualTo("200 healthz check passed");
+    assertThat(get(server, "/livez")).isEqualTo("200 healthz check passed");
+    assertThat(get(server, "/readyz")).isEqualTo("200 all shards are ready");
+    assertThat(get(server, "/"))
+        .matches(
+            "200 \\{\"title\":\"qdrant - vector search"
+                + " engine\",\"version\":\"1.21.0\",\"commit\":\"[0-9a-f]{40}\"}");
+    awaitLine(server, "All shards are ready");
+    assertThat(sharedFolder.resolve(".qdrant-initialized")).isEmptyFile();
   }
 
   @Test
@@ -107,22 +97,19 @@ class LauncherTest {
   @Test
   void aDownloadNamesItsServerAlthoughItConnectsToAnAddress() throws IOException {
     var hosts = new CopyOnWriteArrayList<String>();
-    var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    source.createContext(
-        "/",
+    HttpHandler handler =
         call -> {
           hosts.add(call.getRequestHeaders().getFirst("Host"));
           call.sendResponseHeaders(404, -1);
-          call.close();
-        });
-    source.start();
-    try (var http = new RawHttpClient(sharedServer().url())) {
-      var host = "localhost:" + source.getAddress().getPort();
-      var body = "{\"location\": \"http://%s/a\"}".formatted(host);
-      http.send("PUT", "/collections/kept/snapshots/recover", Optional.of(body));
+        };
+    try (var source = new Website(handler)) {
+      var host = "localhost:" + source.port();
+
+      sharedServer()
+          .put(
+              "/collections/kept/snapshots/recover", "{'location': 'http://%s/a'}".formatted(host));
+
       assertThat(hosts).containsExactly(host);
-    } finally {
-      source.stop(0);
     }
   }
 
@@ -130,9 +117,7 @@ class LauncherTest {
   void servesAsSoonAsItLogsTheLineThatTestcontainersAwaits() throws IOException {
     try (var server = SampoProcess.launched(folder, AS_BUILT)) {
       awaitLine(server, "Actix runtime found; starting in Actix runtime");
-      try (var http = new RawHttpClient(server.url())) {
-        assertThat(get(http, "/readyz")).isEqualTo("200 all shards are ready");
-      }
+      assertThat(get(server, "/readyz")).isEqualTo("200 all shards are ready");
       store(server, 1);
       assertThat(server.output()).containsPattern("compatibility with Testcontainers.*Actix");
     }
@@ -319,7 +304,7 @@ class LauncherTest {
 
   @Test
   @Tag("extended")
-  void memoryGivenByTheUserWins() throws IOException, InterruptedException {
+  void memoryGivenByTheUserWins() throws IOException {
     assertThat(flags(sharedServer()))
         .contains("-XX:MaxHeapSize=209715200", "-XX:+UseG1GC", "-XX:MaxDirectMemorySize=")
         .doesNotContain("TrimNativeHeapInterval=2000");
@@ -336,16 +321,10 @@ class LauncherTest {
         .contains("-XX:MaxHeapSize=201326592", "-XX:TrimNativeHeapInterval=2000");
   }
 
-  private static String flags(SampoProcess server) throws IOException, InterruptedException {
-    var flags =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(server.pid()),
-                "VM.flags")
-            .start();
-    var text = new String(flags.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(flags.waitFor()).isZero();
-    return text;
+  private static String flags(SampoProcess server) {
+    return Program.of(
+            Path.of(System.getProperty("java.home"), "bin", "jcmd"), server.pid(), "VM.flags")
+        .succeed();
   }
 
   /**
@@ -374,23 +353,13 @@ class LauncherTest {
     "9:name=systemd:/a, cgroup/a/memory.max, 4096"
   })
   void theSmallestLimitAboveTheProcessIsItsMemory(String group, String file, String expected)
-      throws IOException, InterruptedException {
+      throws IOException {
     limitMemory(group, file, 1L << 30);
-    var script = SampoProcess.launcher().orElseThrow().resolveSibling("memory");
-    var process =
-        new ProcessBuilder(
-                "bash",
-                "-uc",
-                "root=$1; . \"$2\"; memory_mb",
-                "-",
-                folder.toString(),
-                script.toString())
-            .redirectErrorStream(true)
-            .start();
+    var script = "root=$1; . \"$2\"; memory_mb";
 
-    assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .isEqualToIgnoringNewLines(expected);
-    assertThat(process.waitFor()).isZero();
+    var memory = Program.of("bash", "-uc", script, "-", folder, SampoProcess.inTree("bin/memory"));
+
+    assertThat(memory.succeed()).isEqualToIgnoringNewLines(expected);
   }
 
   @Test
@@ -443,19 +412,12 @@ class LauncherTest {
 
   /** Upserts points until the server exits, and returns how many were acknowledged. */
   private static int storeUntilTheEnd(SampoProcess server) {
-    int stored = 0;
-    try (var http = new RawHttpClient(server.url())) {
-      while (true) {
-        var points =
-            IntStream.range(stored, stored + BATCH)
-                .mapToObj("{\"id\": %d, \"vector\": [1, 2]}"::formatted)
-                .collect(Collectors.joining(",", "{\"points\": [", "]}"));
-        var response = http.send("PUT", "/collections/kept/points?wait=true", Optional.of(points));
-        assertThat(response.status()).as(response.text()).isEqualTo(200);
-        stored += BATCH;
+    for (int stored = 0; ; stored += BATCH) {
+      var response = upsert(server, stored, BATCH);
+      if (!response.hasArrived()) {
+        return stored;
       }
-    } catch (IOException e) {
-      return stored;
+      response.require(200);
     }
   }
 
@@ -490,45 +452,32 @@ class LauncherTest {
 
   private static void awaitLine(SampoProcess server, String line) {
     // The readiness endpoint may succeed just before the log line and the marker file appear.
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-    while (!server.output().contains(line)
-        || !Files.exists(server.folder().resolve(".qdrant-initialized"))) {
-      assertThat(System.nanoTime() - deadline).as(server.output()).isNegative();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
+    server.awaitOutput(line);
+    Waits.untilTrue(
+        "the marker exists", () -> Files.exists(server.folder().resolve(".qdrant-initialized")));
   }
 
-  private static void search(SampoProcess server) throws IOException {
-    try (var http = new RawHttpClient(server.url())) {
-      var response =
-          http.send("POST", "/collections/kept/points/query", Optional.of("{\"query\": [1, 0]}"));
-      assertThat(response.status()).as(response.text()).isEqualTo(200);
-    }
+  private static void search(Rest server) {
+    server.call("POST", "/collections/kept/points/query", "{'query': [1, 0]}");
   }
 
-  private static void store(SampoProcess server, int id) throws IOException {
-    try (var http = new RawHttpClient(server.url())) {
-      http.send(
-          "PUT",
-          "/collections/kept",
-          Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}"));
-      var response =
-          http.send(
-              "PUT",
-              "/collections/kept/points?wait=true",
-              Optional.of("{\"points\": [{\"id\": %d, \"vector\": [1, 2]}]}".formatted(id)));
-      assertThat(response.status()).as(response.text()).isEqualTo(200);
-    }
+  private static void store(Rest server, int id) {
+    server.put("/collections/kept", "{'vectors': {'size': 2, 'distance': 'Dot'}}");
+    upsert(server, id, 1).require(200);
   }
 
-  private static String count(SampoProcess server) throws IOException {
-    try (var http = new RawHttpClient(server.url())) {
-      return http.send("POST", "/collections/kept/points/count", Optional.of("{}")).text();
-    }
+  private static Response upsert(Rest server, int first, int count) {
+    return server.put(
+        "/collections/kept/points?wait=true",
+        Json.points(first, first + count, "{'id': %d, 'vector': [1, 2]}"::formatted));
   }
 
-  private static String get(RawHttpClient http, String path) throws IOException {
-    var response = http.send("GET", path, Optional.empty());
+  private static String count(Rest server) {
+    return server.post("/collections/kept/points/count", "{}").text();
+  }
+
+  private static String get(Rest server, String path) {
+    var response = server.get(path);
     return response.status() + " " + response.text();
   }
 }

@@ -3,12 +3,9 @@ package io.sampo.launcher;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import io.sampo.peers.Programs;
+import io.sampo.harness.Program;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -25,8 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,24 +45,24 @@ class MachineDefaultsTest {
     try (var server = SampoProcess.prepared(folder, Map.of())) {
       server.environment(machine(persian, "Pacific/Kiritimati"));
       server.start();
-      call(server, "PUT", collection, "{'vectors': {'size': 1, 'distance': 'Dot'}}");
-      call(server, "PUT", collection + "/points?wait=true", point(1));
+      server.call("PUT", collection, "{'vectors': {'size': 1, 'distance': 'Dot'}}");
+      server.call("PUT", collection + "/points?wait=true", point(1));
       var hour = DateTimeFormatter.ofPattern("yyyy-MM-dd-HH", Locale.ROOT).withZone(ZoneOffset.UTC);
       var before = hour.format(Instant.now());
-      var created = call(server, "POST", collection + "/snapshots", "");
+      var created = server.call("POST", collection + "/snapshots", "");
       var snapshot = created.path("name").asText();
       assertThat(List.of(snapshot, created.path("creation_time").asText().replace('T', '-')))
           .allSatisfy(text -> assertThat(text).containsAnyOf(before, hour.format(Instant.now())));
-      call(server, "POST", "/backups", "{}");
-      call(server, "PUT", collection + "/points?wait=true", point(2));
+      server.call("POST", "/backups", "{}");
+      server.call("PUT", collection + "/points?wait=true", point(2));
       server.kill();
 
       server.environment(machine(turkish, "America/St_Johns"));
       server.start();
       var filter = "{'filter': {'must': [{'key': 'city', 'match': {'text': 'izmit köln'}}]}}";
-      assertThat(call(server, "POST", collection + "/points/count", filter).path("count").asInt())
+      assertThat(server.call("POST", collection + "/points/count", filter).path("count").asInt())
           .isEqualTo(2);
-      assertThat(call(server, "GET", collection + "/snapshots", "").findValuesAsText("name"))
+      assertThat(server.read(collection + "/snapshots").findValuesAsText("name"))
           .containsExactly(snapshot);
       assertThat(server.stop()).isZero();
       assertThat(server.output()).doesNotContain("ERROR").doesNotContainPattern("[۰-۹]");
@@ -114,20 +109,22 @@ class MachineDefaultsTest {
   /** The JDK's client refuses to send such names, so OpenSSL is the client. */
   @Test
   void tlsAcceptsAnyServerNameAndLogsFailedHandshakesSparingly() throws IOException {
-    Programs.run(
-        folder,
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout key.pem -out cert.pem");
+    Program.line(
+            "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout key.pem -out cert.pem")
+        .in(folder)
+        .succeed();
     var environment =
         Map.of(
             "QDRANT__SERVICE__ENABLE_TLS", "true",
             "QDRANT__TLS__CERT", "cert.pem",
             "QDRANT__TLS__KEY", "key.pem");
     try (var server = SampoProcess.launched(folder, environment)) {
-      awaitOutput(server, "Started.");
+      server.awaitOutput("Started.");
       for (int port : List.of(server.httpPort(), server.grpcPort())) {
         for (var name : List.of("vector_db", "db.default.svc.", "-db", "x".repeat(70))) {
-          Programs.run(
-              folder, "openssl s_client -connect 127.0.0.1:" + port + " -servername " + name);
+          Program.line("openssl s_client -connect 127.0.0.1:" + port + " -servername " + name)
+              .in(folder)
+              .succeed();
         }
       }
       assertThat(server.output()).doesNotContain("TLS with the client");
@@ -138,7 +135,7 @@ class MachineDefaultsTest {
           socket.getInputStream().readAllBytes();
         }
       }
-      awaitOutput(server, "TLS with the client 127.0.0.1 failed");
+      server.awaitOutput("TLS with the client 127.0.0.1 failed");
       assertThat(server.output().lines().filter(line -> line.contains("plaintext")))
           .hasSizeBetween(1, 9);
     }
@@ -152,27 +149,11 @@ class MachineDefaultsTest {
     return "{'points': [{'id': " + id + ", 'vector': [1], 'payload': {'city': 'IZMIT KÖLN'}}]}";
   }
 
-  private static JsonNode call(SampoProcess server, String method, String path, String body)
-      throws IOException {
-    try (var http = new RawHttpClient(server.url())) {
-      var response = http.send(method, path, Optional.of(body.replace('\'', '"')));
-      assertThat(response.status()).as(response.text()).isEqualTo(200);
-      return new ObjectMapper().readTree(response.body()).path("result");
-    }
-  }
-
   private static boolean accepts(String address, int port) throws IOException {
     try (var _ = new Socket(address, port)) {
       return true;
     } catch (ConnectException _) {
       return false;
-    }
-  }
-
-  private static void awaitOutput(SampoProcess server, String text) {
-    while (!server.output().contains(text)) {
-      assertThat(server.isAlive() && !Thread.interrupted()).as(server.output()).isTrue();
-      LockSupport.parkNanos(50_000_000);
     }
   }
 }

@@ -1,6 +1,11 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,14 +74,14 @@ final class AccessSteps {
     if (life.traits.keyed()) {
       tokens.add(Tokens.ofKeys(life.address(), List.of("other")));
     }
-    life.insist(deletion.header(Tokens.HEADER, dice.pick(tokens))).require(403);
+    life.insist(deletion.header(Rest.KEY_HEADER, dice.pick(tokens))).require(403);
 
     var own = life.model.keys.stream().filter(one -> !one.equals(Keys.SHARED)).toList();
     var keys = dice.some(own, 2);
     var token = keys.isEmpty() ? tokens.getFirst() : Tokens.ofKeys(life.address(), keys);
     if (!keys.isEmpty() || life.shards.movingTenant() == null) {
       var scroll = Route.SCROLL.at(life.address()).members("limit", Life.EVERYTHING);
-      var found = Json.elements(life.read(scroll.header(Tokens.HEADER, token)).path("points"));
+      var found = Json.elements(life.read(scroll.header(Rest.KEY_HEADER, token)).path("points"));
       Violation.requireEqual(
           "a token reads other points",
           found.stream().map(life::placeOf).sorted().toList(),

@@ -1,6 +1,9 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Waits;
 import java.time.Instant;
 import java.util.stream.Stream;
 
@@ -79,7 +82,7 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
   }
 
   private boolean isListed() {
-    return named(collection, site.servers.archives.get(() -> site.call("GET", "/archives")))
+    return named(collection, site.servers.archives.get(() -> site.read("/archives")))
         .flatMap(archive -> archive.path("ranges").valueStream())
         .anyMatch(range ->
             !Instant.parse(range.path("from").asText()).isAfter(time)

@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,6 +16,7 @@ import org.jclouds.ContextBuilder;
 import org.jclouds.blobstore.BlobStoreContext;
 import org.jclouds.blobstore.domain.StorageType;
 import org.jclouds.blobstore.options.ListContainerOptions;
+import org.junit.jupiter.api.Assertions;
 
 /** A bucket in memory, behind an S3 server on loopback. Thread-safe. */
 final class Bucket implements AutoCloseable {
@@ -40,11 +42,7 @@ final class Bucket implements AutoCloseable {
   Bucket() {
     STORE_LOG.setLevel(Level.OFF);
     files.getBlobStore().createContainerInLocation(null, NAME);
-    try {
-      server.start();
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
-    }
+    Assertions.assertDoesNotThrow(server::start);
   }
 
   /** Makes the objects under a prefix the backup store of these servers. */
@@ -92,9 +90,7 @@ final class Bucket implements AutoCloseable {
   @Override
   public void close() {
     try (files) {
-      server.stop();
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
+      Assertions.assertDoesNotThrow(server::stop);
     }
   }
 }

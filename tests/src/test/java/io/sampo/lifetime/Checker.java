@@ -2,6 +2,9 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.sampo.lifetime;
 
-import io.sampo.peers.RequestOutcome;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,14 +38,14 @@ final class Client {
   Response attempt(Request request) {
     boolean killed = changesBeforeKill.getAndDecrement() == 0;
     var response = send(request, killed ? outages.join(late) : outages.awaitCalm());
-    note(request + " -> " + (response.unknown() ? "unknown" : response.status()));
+    note(request + " -> " + (response.excused() ? "unknown" : response.status()));
     return response;
   }
 
   /** Sends a change that is safe to repeat until its outcome is known. */
   Response insist(Request request) {
     var response = attempt(request);
-    while (response.unknown()) {
+    while (response.excused()) {
       response = attempt(request);
     }
     return response;
@@ -60,7 +61,7 @@ final class Client {
   /** Sends a read, and again after an outage. */
   Response read(Request request) {
     var response = send(request, outages.awaitCalm());
-    while (response.unknown()) {
+    while (response.excused()) {
       response = send(request, outages.awaitCalm());
     }
     return response;
@@ -72,17 +73,14 @@ final class Client {
       peer = turns.getAndIncrement() % servers.count();
       peer = peer == turn.absent() ? (peer + 1) % servers.count() : peer;
     }
-    var outcome = servers.send(peer, request);
+    var response = servers.send(peer, request);
     turn.done().run();
-    boolean excused = outages.happenedSince(turn.epoch());
-    return outcome instanceof RequestOutcome.Responded(int status, var text)
-        ? new Response(request, status, text, excused && showsOutage(status, text))
-        : new Response(request, 0, outcome.toString(), excused);
+    return response.excusedIf(outages.happenedSince(turn.epoch()) && showsOutage(response));
   }
 
   /** An archive in the store of a peer that is down is not found, and the error names that peer. */
-  private static boolean showsOutage(int status, String text) {
-    return status >= 500 || status == 408 || text.contains("do not respond, and may have more");
+  private static boolean showsOutage(Response response) {
+    return response.isOutage() || response.text().contains("do not respond, and may have more");
   }
 
   void note(String line) {

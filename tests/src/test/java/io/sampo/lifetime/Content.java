@@ -2,6 +2,8 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import java.util.List;
 
 /** The payload and vectors that a read asks for, as its two selectors. */

@@ -1,5 +1,11 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.List;
 

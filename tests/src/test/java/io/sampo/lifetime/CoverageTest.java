@@ -1,16 +1,18 @@
 package io.sampo.lifetime;
 
+import static io.sampo.harness.Coverage.API;
+import static io.sampo.harness.Coverage.assertCovered;
+import static io.sampo.harness.Coverage.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.Query;
+import io.sampo.harness.Coverage;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import io.sampo.storage.schema.CollectionSetting;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,7 +25,6 @@ import org.junit.jupiter.api.Test;
 
 /** Fails if the API gains a way to change or read a collection that no step uses. */
 class CoverageTest {
-  private static final JsonNode API = description();
 
   /** Patterns of the routes that need no step, each with the reason. */
   private static final Map<String, String> EXEMPT_ROUTES =
@@ -54,12 +55,7 @@ class CoverageTest {
 
   @Test
   void everyRouteHasAStep() {
-    var described = new TreeSet<String>();
-    for (var path : API.path("paths").properties()) {
-      var template = path.getKey().replaceAll("\\{\\w+}", "{}");
-      Json.names(path.getValue())
-          .forEach(method -> described.add(method.toUpperCase(Locale.ROOT) + " " + template));
-    }
+    var described = Coverage.routes().keySet();
     var used = Arrays.stream(Route.values()).map(Route::template).toList();
 
     assertThat(described).containsAll(used);
@@ -139,18 +135,6 @@ class CoverageTest {
         Map.of());
   }
 
-  private static void assertCovered(
-      Collection<String> described, Collection<String> used, Map<String, String> exemptions) {
-    var unused = described.stream().filter(name -> !used.contains(name)).toList();
-    assertThat(described).isNotEmpty();
-    assertThat(unused)
-        .as("what has no step; see \"Add a step of a collection's life\" in docs/RECIPES.md")
-        .allMatch(name -> exemptions.keySet().stream().anyMatch(name::matches));
-    assertThat(exemptions.keySet())
-        .as("the exemptions are still needed")
-        .allMatch(pattern -> unused.stream().anyMatch(name -> name.matches(pattern)));
-  }
-
   private static void addLeaves(JsonNode schema, String path, Set<String> leaves) {
     if (schema.has("$ref")) {
       addLeaves(API.at(schema.path("$ref").asText().substring(1)), path, leaves);
@@ -175,17 +159,5 @@ class CoverageTest {
 
   private static List<String> words(JsonNode schema) {
     return Json.elements(schema.path("enum")).stream().map(JsonNode::asText).toList();
-  }
-
-  private static JsonNode schema(String name) {
-    return API.at("/components/schemas").required(name);
-  }
-
-  private static JsonNode description() {
-    try (var in = CoverageTest.class.getResourceAsStream("/io/sampo/http/routes/openapi.json")) {
-      return new ObjectMapper().readTree(in);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

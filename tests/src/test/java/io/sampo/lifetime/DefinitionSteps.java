@@ -1,5 +1,8 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,7 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+
 /** Steps that roll back or copy the primary's volume, or damage its store. */
 final class DiskSteps {
   /** These spare about half of the lives. */
@@ -23,7 +25,7 @@ final class DiskSteps {
     // A restore also stores the end of an idle range, which a crash would otherwise lose.
     restoring.forEach(one -> lostMoments.apply(one).check(one));
     primary.link.cut();
-    primary.servers.kill(0);
+    primary.servers.peer(0).kill();
     primary.startOn(volume);
     sites.lives.forEach(one -> one.goOn(primary, earlier.apply(one)));
     for (int left = dice.below(3); left > 0; left--) {

@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Violation;
 import java.util.List;
 
 /**
@@ -10,6 +11,10 @@ import java.util.List;
  * @param requests the changes that it sent
  */
 record Failure(Plan plan, String kind, String message, List<String> requests) {
+  Failure(Plan plan, Violation violation, List<String> requests) {
+    this(plan, violation.kind(), String.valueOf(violation.getMessage()), requests);
+  }
+
   String summary() {
     var entries = plan.entries();
     var step = entries.isEmpty() ? "the creation" : entries.getLast().step().toString();

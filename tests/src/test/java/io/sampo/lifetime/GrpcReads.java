@@ -2,12 +2,12 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.sampo.contract.GrpcTarget;
-import io.sampo.peers.InternalErrors;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.GrpcClients;
+import io.sampo.harness.InternalErrors;
+import io.sampo.harness.Json;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,11 +45,10 @@ final class GrpcReads implements AutoCloseable {
 
   /** Connects to the peers to which there is no connection. All peers must be up. */
   void connect() {
-    var headers = new Metadata();
-    headers.put(Metadata.Key.of(Tokens.HEADER, Metadata.ASCII_STRING_MARSHALLER), Tokens.KEY);
-    var key = MetadataUtils.newAttachHeadersInterceptor(headers);
+    var key = GrpcClients.headers(Rest.KEY_HEADER, Tokens.KEY);
     for (int peer = 0; peer < servers.count(); peer++) {
-      targets.computeIfAbsent(peer, one -> new GrpcTarget("127.0.0.1", servers.grpcPort(one), key));
+      targets.computeIfAbsent(
+          peer, one -> new GrpcTarget("127.0.0.1", servers.peer(one).process().grpcPort(), key));
     }
   }
 
@@ -62,8 +61,8 @@ final class GrpcReads implements AutoCloseable {
 
   /** Returns the response as REST would give it. Any status but {@code OK} becomes 500. */
   Response send(int peer, String collection, Read read) {
-    var route = read.request().route();
-    var message = (ObjectNode) toMessage(Objects.requireNonNull(read.request().body()));
+    var route = Route.of(read.request());
+    var message = (ObjectNode) toMessage(Json.parse(read.request().body()));
     message.put("collection_name", collection);
     message
         .path("query_points")
@@ -77,23 +76,16 @@ final class GrpcReads implements AutoCloseable {
     if (route == Route.SCROLL) {
       message.set("offset", id(message.path("offset")));
     }
-    try {
-      var target = Objects.requireNonNull(targets.get(peer));
-      var response =
-          target.call("qdrant.Points", Objects.requireNonNull(METHODS.get(route)), message);
-      if (response.status().equals("INTERNAL")) {
-        InternalErrors.note("gRPC " + route, 500, response.body().toString());
-      }
-      return response.status().equals("OK")
-          ? new Response(
-              read.request(),
-              200,
-              Json.object("result", result(route, response.body())).toString(),
-              false)
-          : new Response(read.request(), 500, response.status() + " " + response.body(), false);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    var target = Objects.requireNonNull(targets.get(peer));
+    var response =
+        target.call("qdrant.Points", Objects.requireNonNull(METHODS.get(route)), message);
+    if (response.status().equals("INTERNAL")) {
+      InternalErrors.note("gRPC " + route, 500, response.body().toString());
     }
+    return response.status().equals("OK")
+        ? new Response(
+            read.request(), 200, Json.object("result", result(route, response.body())).toString())
+        : new Response(read.request(), 500, response.status() + " " + response.body());
   }
 
   private static JsonNode toMessage(JsonNode json) {

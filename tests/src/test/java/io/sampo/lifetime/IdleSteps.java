@@ -1,6 +1,9 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Waits;
 import java.util.stream.IntStream;
 
 /** Steps in which a life sends no request for points, so that its replicas close. */

@@ -1,6 +1,8 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

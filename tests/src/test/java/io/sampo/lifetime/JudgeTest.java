@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
 import io.sampo.lifetime.Ranking.Order;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Json;
 import java.util.List;
 import java.util.stream.IntStream;
 

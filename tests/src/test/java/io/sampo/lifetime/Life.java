@@ -2,6 +2,12 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,7 +114,7 @@ final class Life {
   /** Sends a change that is safe to repeat until its outcome is known. */
   Response insist(Request request) {
     var response = attempt(request);
-    while (response.unknown()) {
+    while (response.excused()) {
       response = attempt(request);
     }
     return response;
@@ -121,7 +127,7 @@ final class Life {
 
   void ensure(Response first, BooleanSupplier happened) {
     var response = first;
-    while (response.unknown()) {
+    while (response.excused()) {
       if (happened.getAsBoolean()) {
         return;
       }

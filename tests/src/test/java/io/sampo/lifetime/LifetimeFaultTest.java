@@ -2,6 +2,8 @@ package io.sampo.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Options;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,14 +40,15 @@ class LifetimeFaultTest {
 
   @Test
   void collectionsEqualTheirModelsOnOneNode() {
-    run("--seeds", "6", "--steps", "50", "--without", "expire_while_idle");
+    run("lifetime --seeds 6 --steps 50 --without expire_while_idle");
   }
 
   @Test
   @Tag("long")
   void moreSeedsUseEveryRoute() {
-    var options = Options.parse("--from", "101", "--seeds", "12", "--steps", "50");
-    var plans = new ArrayList<>(options.plans().stream().map(plan -> append(plan, RARE)).toList());
+    var options = Options.parse("lifetime --from 101 --seeds 12 --steps 50");
+    var plans =
+        new ArrayList<>(Plan.all(options).stream().map(plan -> append(plan, RARE)).toList());
     plans.set(0, append(plans.get(0), List.of(Step.EXPORT_AND_LOAD)));
     plans.set(1, append(plans.get(1), List.of(Step.EXPIRE_WHILE_IDLE)));
 
@@ -58,12 +61,11 @@ class LifetimeFaultTest {
   @Test
   void restoredDeletionsEqualTheirModels() {
     var options =
-        Options.parse(
-            "--seeds", "4", "--steps", "12", "--shrink", "0", "--without", "expire_while_idle");
+        Options.parse("lifetime --seeds 4 --steps 12 --shrink 0 --without expire_while_idle");
     var steps =
         List.of(
             Step.UPSERT, Step.UNDELETE, Step.UPSERT, Step.UNDROP_KEY, Step.UPSERT, Step.UNDELETE);
-    var plans = options.plans().stream().map(plan -> append(plan, steps)).toList();
+    var plans = Plan.all(options).stream().map(plan -> append(plan, steps)).toList();
 
     assertThat(plans).anyMatch(plan -> plan.traits().keyed());
     run(options, plans);
@@ -81,23 +83,13 @@ class LifetimeFaultTest {
   @Test
   @Tag("long")
   void collectionsEqualTheirModelsOnAStandaloneNode() {
-    run("--from", "201", "--seeds", "8", "--steps", "70", "--without", "cluster,expire_while_idle");
+    run("lifetime --from 201 --seeds 8 --steps 70 --without cluster,expire_while_idle");
   }
 
   @Test
   @Tag("long")
   void collectionsEqualTheirModelsOnThreePeers() {
-    run(
-        "--from",
-        "301",
-        "--seeds",
-        "8",
-        "--steps",
-        "50",
-        "--peers",
-        "3",
-        "--without",
-        "expire_while_idle");
+    run("lifetime --from 301 --seeds 8 --steps 50 --peers 3 --without expire_while_idle");
   }
 
   @Test
@@ -105,18 +97,7 @@ class LifetimeFaultTest {
   void snapshotsOfAllPeersAndOfAListenerEqualTheirModels() {
     var options =
         Options.parse(
-            "--from",
-            "405",
-            "--seeds",
-            "2",
-            "--steps",
-            "5",
-            "--peers",
-            "3",
-            "--listeners",
-            "1",
-            "--without",
-            "expire_while_idle");
+            "lifetime --from 405 --seeds 2 --steps 5 --peers 3 --listeners 1 --without expire_while_idle");
     var steps =
         List.of(
             Step.RESTORE_RENUMBERED,
@@ -126,16 +107,16 @@ class LifetimeFaultTest {
             Step.UPSERT,
             Step.RESTORE,
             Step.RESTORE_FROM_LISTENER);
-    var plans = options.plans().stream().map(plan -> append(plan, steps)).toList();
+    var plans = Plan.all(options).stream().map(plan -> append(plan, steps)).toList();
     assertThat(plans)
         .anyMatch(plan -> plan.traits().keyed())
         .anyMatch(plan -> !plan.traits().keyed());
     run(options, plans);
   }
 
-  private void run(String... arguments) {
+  private void run(String arguments) {
     var options = Options.parse(arguments);
-    run(options, options.plans());
+    run(options, Plan.all(options));
   }
 
   /** Runs the plans, and returns the routes that they have used. */
@@ -146,7 +127,8 @@ class LifetimeFaultTest {
       failures.forEach(failure -> System.out.println(failure.report()));
 
       assertThat(failures)
-          .map(failure -> failure.summary() + "\n" + options.commandFor(failure.plan().seed()))
+          .map(failure ->
+              failure.summary() + "\n" + options.commandFor(options.kind, failure.plan().seed()))
           .as("the servers' logs are in %s", folder)
           .isEmpty();
       assertThat(runner.loggedErrors()).isEmpty();

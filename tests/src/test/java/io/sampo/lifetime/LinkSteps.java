@@ -1,5 +1,7 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+
 /** Steps that change the link between the sites, or their roles. */
 final class LinkSteps {
   private LinkSteps() {}
@@ -70,7 +72,7 @@ final class LinkSteps {
     var lost = lives.map(one -> LostWrites.since(shared.apply(one), one.life()));
     var creating = lives.where(one -> one.dice.oneIn(5));
     var unseen = creating.map(one -> one.createOther(sites.primary()));
-    sites.standby().call("POST", "/standby/promote");
+    sites.standby().call("POST", "/standby/promote", "");
     sites.primary().link.heal();
     sites.swapRoles();
     lives.forEach(one -> one.goOn(sites.primary(), shared.apply(one)));

@@ -1,12 +1,12 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The points that the primary lacks after a promotion or a rollback.
@@ -49,10 +49,6 @@ record LostWrites(Life life, List<Place> places) {
   }
 
   private static List<String> lines(Path file) {
-    try {
-      return Files.exists(file) ? Files.readAllLines(file) : List.of();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> Files.exists(file) ? Files.readAllLines(file) : List.of());
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Json;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,11 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Json;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.RequestOutcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +14,8 @@ import java.util.List;
 record Operator(Sites sites) {
   /** Lets the standby follow these names, or all collections if there are none. */
   void follow(List<String> names) {
-    sites.standby().call("PUT", "/standby", "remote", sites.primary().name, "collections", names);
+    var body = Json.object("remote", sites.primary().name, "collections", names);
+    sites.standby().call("PUT", "/standby", body.toString());
   }
 
   /** Lets the standby save what only it has, and follow all collections. Returns the folder. */
@@ -55,8 +59,8 @@ record Operator(Sites sites) {
         });
   }
 
-  private RequestOutcome.Responded trySwitchover() {
-    var response = sites.standby().send("POST", "/standby/switchover");
+  private Response trySwitchover() {
+    var response = sites.standby().post("/standby/switchover", "");
     if (response.status() == 500) {
       throw new Violation("a switchover got 500", response.text());
     }
@@ -86,7 +90,7 @@ record Operator(Sites sites) {
           var reported = differences().findValuesAsText("name");
           extra.stream()
               .filter(reported::contains)
-              .forEach(name -> sites.standby().send("DELETE", "/collections/" + name));
+              .forEach(name -> sites.standby().delete("/collections/" + name));
           return Waits.unless(extra.isEmpty(), extra);
         });
   }
@@ -99,6 +103,6 @@ record Operator(Sites sites) {
   }
 
   private static List<String> collectionsOf(Site site) {
-    return site.call("GET", "/collections").findValuesAsText("name");
+    return site.read("/collections").findValuesAsText("name");
   }
 }

@@ -1,5 +1,9 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
+import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -113,9 +117,6 @@ final class Outages implements AutoCloseable {
       } catch (RuntimeException e) {
         fail(gathering, e);
         return;
-      } catch (InterruptedException e) {
-        fail(gathering, Waits.interrupted(e));
-        return;
       }
     }
   }
@@ -129,21 +130,24 @@ final class Outages implements AutoCloseable {
     return closed ? null : gathering;
   }
 
-  private void interrupt(Gathering gathering) throws InterruptedException {
+  private void interrupt(Gathering gathering) {
     var runUp = new CountDownLatch(gathering.early * dice.between(10, 60) / 100);
     gathering.beforeKill.complete(new Turn(epoch(), NO_PEER, runUp::countDown));
-    boolean _ = runUp.await(MAX_RUN_UP.toMillis(), TimeUnit.MILLISECONDS);
+    Waits.await(() -> runUp.await(MAX_RUN_UP.toMillis(), TimeUnit.MILLISECONDS));
     Waits.pause(Duration.ofNanos(1_000L * dice.below(MAX_KILL_MICROS)));
     advance();
     int victim = dice.below(servers.countWithListener());
     switch (dice.below(8)) {
-      case 0 -> servers.stop(victim);
-      case 1 -> IntStream.range(0, servers.countWithListener()).forEach(servers::kill);
-      default -> servers.kill(victim);
+      case 0 -> servers.peer(victim).terminate();
+      case 1 ->
+          IntStream.range(0, servers.countWithListener())
+              .mapToObj(servers::peer)
+              .forEach(Peer::kill);
+      default -> servers.peer(victim).kill();
     }
     var absence = new CountDownLatch(gathering.late);
     gathering.afterKill.complete(new Turn(epoch(), victim, absence::countDown));
-    boolean _ = absence.await(MAX_ABSENCE.toMillis(), TimeUnit.MILLISECONDS);
+    Waits.await(() -> absence.await(MAX_ABSENCE.toMillis(), TimeUnit.MILLISECONDS));
     servers.start();
     advance();
   }
@@ -162,13 +166,8 @@ final class Outages implements AutoCloseable {
     notifyAll();
   }
 
-  @SuppressWarnings("WaitNotInLoop") // every caller loops
   private synchronized void await() {
-    try {
-      wait();
-    } catch (InterruptedException e) {
-      throw Waits.interrupted(e);
-    }
+    Waits.await(this::wait);
   }
 
   /** Lets a running outage end, and starts no other. */
@@ -178,10 +177,6 @@ final class Outages implements AutoCloseable {
       closed = true;
       notifyAll();
     }
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      throw Waits.interrupted(e);
-    }
+    Waits.await(thread::join);
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Options;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -74,6 +76,11 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
         .toList();
   }
 
+  /** Returns the plans of all seeds. */
+  static List<Plan> all(Options options) {
+    return options.seeds().mapToObj(seed -> draw(seed, options)).toList();
+  }
+
   static Plan draw(long seed, Options options) {
     var dice = new Dice(seed);
     var traits = Traits.draw(dice, options);
@@ -97,10 +104,10 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
       if (killed) {
         killedAt.removeFirst();
         var kill = new Kill(dice.oneIn(6) ? 1 : 0, dice.oneIn(3));
-        entries.add(entries.removeLast().with(options.kills() ? kill : null));
+        entries.add(entries.removeLast().with(options.omits("kills") ? null : kill));
       }
     }
-    entries.removeIf(entry -> options.without().contains(entry.step()));
+    entries.removeIf(entry -> options.omits(entry.step()));
     return new Plan(seed, traits, entries);
   }
 

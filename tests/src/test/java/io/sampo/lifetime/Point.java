@@ -2,6 +2,7 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Json;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

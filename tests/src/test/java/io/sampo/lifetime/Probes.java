@@ -1,6 +1,9 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;

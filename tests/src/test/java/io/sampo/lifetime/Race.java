@@ -1,6 +1,11 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import io.sampo.lifetime.RaceReport.Tally;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,7 +75,7 @@ final class Race {
         case RESHARD -> race(plan.reads(), events::reshard);
         case KILL -> raceThroughOutage();
       }
-      servers.ask(0, Route.DELETE_COLLECTION.at(collection).patient()).require(200);
+      servers.send(0, Route.DELETE_COLLECTION.at(collection).patient()).require(200);
     } catch (Violation violation) {
       report.add(violation, "");
     }
@@ -79,13 +84,13 @@ final class Race {
 
   private void create() {
     servers
-        .ask(0, Route.CREATE_COLLECTION.at(collection).patient().body(plan.collection()))
+        .send(0, Route.CREATE_COLLECTION.at(collection).patient().body(plan.collection()))
         .require(200);
     var indexes = new ArrayList<CompletableFuture<Response>>();
     INDEXES.forEach((field, schema) -> {
       var request = Route.CREATE_INDEX.at(collection).waiting();
       var index = request.members("field_name", field, "field_schema", Json.quoted(schema));
-      indexes.add(Waits.start(() -> servers.ask(0, index)));
+      indexes.add(Waits.start(() -> servers.send(0, index)));
     });
     indexes.forEach(index -> Waits.join(index).require(200));
     events.awaitQuiet();
@@ -147,7 +152,7 @@ final class Race {
         "a write completes",
         () -> {
           int epoch = events.epoch();
-          var response = servers.ask(events.drawLivePeer(peers), ordered);
+          var response = servers.send(events.drawLivePeer(peers), ordered);
           if (events.isOutage(response, epoch)) {
             return Optional.of(response.text());
           }
@@ -189,7 +194,7 @@ final class Race {
     int epoch = events.epoch();
     long began = versions.now();
     var response =
-        read.overGrpc() ? grpc.send(peer, collection, read) : servers.ask(peer, read.rest());
+        read.overGrpc() ? grpc.send(peer, collection, read) : servers.send(peer, read.rest());
     var judge = new Judge(versions.since(began));
     var violations = new ArrayList<Violation>();
     boolean explained = response.status() != 200 && events.explains(read, response, epoch);
@@ -216,7 +221,7 @@ final class Race {
   }
 
   private static JsonNode result(Response response) {
-    boolean absent = response.request().route() == Route.GET_POINT && response.status() == 404;
+    boolean absent = Route.of(response.request()) == Route.GET_POINT && response.status() == 404;
     return absent ? Json.of(false) : response.result();
   }
 }

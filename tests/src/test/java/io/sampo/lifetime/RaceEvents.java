@@ -1,8 +1,13 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -41,10 +46,7 @@ final class RaceEvents {
 
   /** Returns whether a request that began in the epoch {@code since} may fail for a killed peer. */
   boolean isOutage(Response response, int since) {
-    int status = response.status();
-    return plan.event() == RacePlan.Event.KILL
-        && overlaps(since)
-        && (status == 0 || status == 408 || status >= 500);
+    return plan.event() == RacePlan.Event.KILL && overlaps(since) && response.isOutage();
   }
 
   /** Returns whether the manual allows a read to fail like this. */
@@ -57,7 +59,7 @@ final class RaceEvents {
         needsFilled && response.text().contains("does not have enough active replicas");
     // A resharding that completes between two pages ends the response.
     boolean brokenOff =
-        plan.event() == RacePlan.Event.RESHARD && read.large() && response.status() == 0;
+        plan.event() == RacePlan.Event.RESHARD && read.large() && !response.hasArrived();
     return isOutage(response, since) || (overlaps(since) && (lacksReplica || brokenOff));
   }
 
@@ -73,8 +75,7 @@ final class RaceEvents {
       var source = dice.pick(shard);
       var free =
           servers.ids().stream().filter(id -> shard.stream().noneMatch(one -> one.peer() == id));
-      var body = Json.object("shard_id", source.shard(), "from_peer_id", source.peer());
-      body.put("to_peer_id", dice.pick(free.toList()));
+      var body = source.to(dice.pick(free.toList()));
       command(
           Shards.Command.MOVE_SHARD,
           body.put("method", dice.pick(List.of("snapshot", "stream_records"))));
@@ -95,7 +96,7 @@ final class RaceEvents {
   int kill() {
     epoch.incrementAndGet();
     int peer = dice.below(servers.count());
-    servers.kill(peer);
+    servers.peer(peer).kill();
     killed = peer;
     return peer;
   }
@@ -124,17 +125,16 @@ final class RaceEvents {
   }
 
   private boolean isQuiet(Layout layout) {
-    return !layout.busy()
-        && layout.replicas().stream().allMatch(Layout.Replica::isActive)
+    return layout.isActive()
         && layout.byShard().values().stream().allMatch(shard -> shard.size() == plan.replicas());
   }
 
   private Layout layout(int peer) {
-    return Layout.of(servers.ask(peer, Route.LAYOUT.at(collection)).result(), Optional.empty());
+    return Layout.of(servers.send(peer, Route.LAYOUT.at(collection)).result());
   }
 
   private void command(Shards.Command command, JsonNode body) {
     var request = Route.SHARD_COMMAND.at(collection).patient().members(command.json(), body);
-    servers.ask(drawLivePeer(dice), request).require(200);
+    servers.send(drawLivePeer(dice), request).require(200);
   }
 }

@@ -2,8 +2,8 @@ package io.sampo.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Options;
 import io.sampo.lifetime.RaceReport.Tally;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -18,36 +18,26 @@ class RaceFaultTest {
   Path folder = Path.of(".");
 
   @Test
-  void readsAreRightBesideWritesAndAResharding() throws IOException {
+  void readsAreRightBesideWritesAndAResharding() {
     assertThat(run(4, 1)).containsExactly(RacePlan.Event.RESHARD);
   }
 
   @Test
   @Tag("long")
-  void readsAreRightThroughEveryEvent() throws IOException {
+  void readsAreRightThroughEveryEvent() {
     assertThat(run(20, 4)).contains(RacePlan.Event.values());
   }
 
   /** Runs the seeds, and returns their events. */
-  private List<RacePlan.Event> run(int from, int seeds) throws IOException {
+  private List<RacePlan.Event> run(int from, int seeds) {
     var options =
-        Options.parse(
-            "--kind",
-            "reads",
-            "--steps",
-            "105",
-            "--peers",
-            "3",
-            "--from",
-            "" + from,
-            "--seeds",
-            "" + seeds);
+        Options.parse("reads --steps 105 --peers 3 --seed %d --seeds %d".formatted(from, seeds));
     try (var runner = new RaceRunner(folder, options)) {
       var reports = runner.run(System.out::println);
 
       assertThat(reports)
           .flatMap(RaceReport::findings)
-          .as("%s; the servers' logs are in %s", options.commandFor(from), folder)
+          .as("%s; the servers' logs are in %s", options.commandFor(options.kind, from), folder)
           .isEmpty();
       assertThat(runner.loggedErrors()).isEmpty();
       assertThat(reports).anyMatch(report -> report.count(Tally.OVER_GRPC) > 0);

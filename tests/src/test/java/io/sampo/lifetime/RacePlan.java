@@ -1,6 +1,9 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Options;
 import java.util.List;
 
 /**
@@ -26,8 +29,8 @@ record RacePlan(
     var dice = new Dice(seed);
     int peers = options.peers();
     var events = List.of(Event.NONE, Event.RESHARD, peers > 1 ? Event.MOVE : Event.NONE);
-    var event = options.standalone() ? Event.NONE : events.get((int) (seed % events.size()));
-    if (peers > 1 && options.kills() && seed % SEEDS_PER_KILL == 0) {
+    var event = options.omits("cluster") ? Event.NONE : events.get((int) (seed % events.size()));
+    if (peers > 1 && !options.omits("kills") && seed % SEEDS_PER_KILL == 0) {
       event = Event.KILL;
     }
     int replicas =

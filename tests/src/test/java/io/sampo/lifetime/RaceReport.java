@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Violation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

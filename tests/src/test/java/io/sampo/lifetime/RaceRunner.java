@@ -1,7 +1,8 @@
 package io.sampo.lifetime;
 
 import io.sampo.contract.MockModelServer;
-import java.io.IOException;
+import io.sampo.harness.Options;
+import io.sampo.harness.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +19,10 @@ final class RaceRunner implements AutoCloseable {
   private final Servers servers;
   private final GrpcReads grpc;
 
-  RaceRunner(Path folder, Options options) throws IOException {
+  RaceRunner(Path folder, Options options) {
     this.options = options;
     models = new MockModelServer();
-    servers = new Servers(folder, options.peers(), false, options.standalone());
+    servers = new Servers(folder, options.peers(), false, options.omits("cluster"));
     servers.set("inference.providers.mock.url", models.url());
     servers.set("inference.providers.mock.rerank_models", "ranker");
     grpc = new GrpcReads(servers);
@@ -33,7 +34,7 @@ final class RaceRunner implements AutoCloseable {
     grpc.connect();
     var slots = new Semaphore(options.parallel());
     var reports = new ArrayList<CompletableFuture<RaceReport>>();
-    for (long seed = options.from(); seed < options.from() + options.seeds(); seed++) {
+    for (long seed : options.seeds().toArray()) {
       var plan = RacePlan.draw(seed, options);
       int needed = plan.event() == RacePlan.Event.KILL ? options.parallel() : 1;
       slots.acquireUninterruptibly(needed);

@@ -1,6 +1,8 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

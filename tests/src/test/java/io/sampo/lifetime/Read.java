@@ -1,6 +1,7 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Request;
 import java.util.function.BiConsumer;
 
 /**

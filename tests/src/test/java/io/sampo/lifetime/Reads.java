@@ -2,6 +2,8 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import io.sampo.lifetime.Ranking.Order;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,10 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Request;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,6 +1,6 @@
 package io.sampo.lifetime;
 
-import java.util.Map;
+import io.sampo.harness.Request;
 
 /** The routes that steps use. {@code CoverageTest} compares them with the OpenAPI description. */
 enum Route {
@@ -90,11 +90,16 @@ enum Route {
     return template.substring(0, template.indexOf(' '));
   }
 
+  /** Returns the route of a request from {@link #at}. */
+  static Route of(Request request) {
+    return valueOf(request.name());
+  }
+
   Request at(Object... variables) {
     var path = template.substring(template.indexOf(' ') + 1);
     for (var variable : variables) {
       path = path.replaceFirst("\\{}", variable.toString());
     }
-    return new Request(this, path, Map.of(), null, null, Request.ANY_PEER);
+    return Request.of(method(), path, "").named(name());
   }
 }

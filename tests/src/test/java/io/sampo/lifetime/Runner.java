@@ -1,5 +1,9 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Options;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +22,13 @@ final class Runner implements AutoCloseable {
   private final AtomicInteger lives = new AtomicInteger();
 
   Runner(Path folder, Options options) {
-    servers = new Servers(folder, options.peers(), options.listener(), options.standalone());
+    servers = new Servers(folder, options.peers(), options.listeners > 0, options.omits("cluster"));
 
-    if (options.cold()) {
+    if (options.omits("cache")) {
       servers.set("storage.page_cache_mb", "0");
     }
     parallel = options.parallel();
-    outages = new Outages(servers, Math.max(1, parallel * 3 / 4), options.from());
+    outages = new Outages(servers, Math.max(1, parallel * 3 / 4), options.seed());
   }
 
   void start() {
@@ -98,9 +102,7 @@ final class Runner implements AutoCloseable {
       return Optional.empty();
     } catch (RuntimeException e) {
       markOutage(done, epoch);
-      var kind = e instanceof Violation violation ? violation.kind() : "the test broke";
-      var message = e instanceof Violation ? e.getMessage() : e + " " + List.of(e.getStackTrace());
-      return Optional.of(new Failure(plan.with(done), kind, "" + message, life.client.log()));
+      return Optional.of(new Failure(plan.with(done), Violation.of(e), life.client.log()));
     }
   }
 

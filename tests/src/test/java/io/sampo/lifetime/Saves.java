@@ -1,5 +1,12 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -205,7 +212,7 @@ final class Saves {
 
   /** Lets a request restore a snapshot at a path in its peer's directory of snapshots. */
   private Request from(Request request, String path, boolean uploads) {
-    var file = life.servers.folder(request.peer()).resolve("snapshots").resolve(path);
+    var file = life.servers.peer(request.peer()).process().snapshots().resolve(path);
     return uploads
         ? request.parameter("priority", "snapshot").uploading(file)
         : request.members("location", file.toUri().toString(), "priority", "snapshot");

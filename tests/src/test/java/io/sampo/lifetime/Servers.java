@@ -1,16 +1,11 @@
 package io.sampo.lifetime;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sampo.contract.RawHttpClient;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Waits;
+import io.sampo.peers.ClusterView;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +25,6 @@ final class Servers implements AutoCloseable {
   static final Duration SILENCE = Duration.ofSeconds(5);
 
   private static final int HEAP_MEGABYTES = 1024;
-  private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusSeconds(30);
-  private static final String BOUNDARY = "lifetime-7f3a9c1e5b";
 
   /** The archives of all lives. */
   final SharedRead archives = new SharedRead(Duration.ofSeconds(1));
@@ -51,7 +44,6 @@ final class Servers implements AutoCloseable {
     cluster = LocalCluster.direct(folder, count + (hasListener ? 1 : 0));
     cluster.peers().forEach(this::add);
     peers.stream().skip(count).forEach(peer -> peer.set("storage.node_type", "Listener"));
-    set("service.api_key", Tokens.KEY);
     set("service.jwt_rbac", "true");
     set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
     set("storage.snapshots_config.archive_interval_sec", "1");
@@ -60,6 +52,7 @@ final class Servers implements AutoCloseable {
 
   private void add(Peer peer) {
     peer.heap(HEAP_MEGABYTES);
+    peer.requireKey(Tokens.KEY);
     settings.forEach(peer::set);
     peers.add(peer);
   }
@@ -83,48 +76,27 @@ final class Servers implements AutoCloseable {
         .forEach(standalone ? Peer::launchStandalone : Peer::launch);
     peers.forEach(peer -> peer.process().awaitReady(Waits.LIMIT));
     if (!standalone) {
-      Waits.until("the peers agree", this::disagreement);
+      Waits.until(
+          "the peers agree", () -> Waits.unless(agree(), peers.stream().map(Peer::view).toList()));
     }
-    peers.stream().skip(ids.size()).forEach(peer -> ids.add(view(peer).path("peer_id").asLong()));
+    peers.stream().skip(ids.size()).forEach(peer -> ids.add(peer.id()));
   }
 
-  private Optional<String> disagreement() {
-    var views = peers.stream().map(Servers::view).toList();
-    var leaders = views.stream().map(view -> view.at("/raft_info/leader")).distinct().toList();
-    return Waits.unless(
-        leaders.size() == 1
-            && leaders.getFirst().isNumber()
-            && views.stream().allMatch(view -> view.at("/raft_info/is_voter").asBoolean())
-            && views.stream().allMatch(view -> view.path("peers").size() == peers.size())
-            && peers.stream().allMatch(Peer::isReady),
-        views);
+  /** Allows other commit indexes, because reshardings and transfers go on meanwhile. */
+  private boolean agree() {
+    var views =
+        peers.stream()
+            .flatMap(peer -> peer.view().stream())
+            .filter(
+                view -> view.leader() != 0 && view.voter() && view.peers().size() == peers.size())
+            .toList();
+    return views.size() == peers.size()
+        && views.stream().map(ClusterView::leader).distinct().count() == 1
+        && peers.stream().allMatch(Peer::isReady);
   }
 
-  private static JsonNode view(Peer peer) {
-    var key = Map.of(Tokens.HEADER, Tokens.KEY);
-    var url = peer.process().url();
-    return RequestOutcome.to(url, "GET", "/cluster", key, Optional.empty(), RESPONSE_LIMIT)
-            instanceof RequestOutcome.Responded response
-        ? response.result()
-        : MissingNode.getInstance();
-  }
-
-  void kill(int peer) {
-    peers.get(peer).kill();
-  }
-
-  void stop(int peer) {
-    peers.get(peer).terminate();
-  }
-
-  /** Runs an action while a peer's process is frozen. */
-  void whilePaused(int peer, Runnable action) {
-    peers.get(peer).pause();
-    try {
-      action.run();
-    } finally {
-      peers.get(peer).resume();
-    }
+  Peer peer(int number) {
+    return peers.get(number);
   }
 
   /** Returns the number of normal peers. */
@@ -151,22 +123,7 @@ final class Servers implements AutoCloseable {
 
   /** Returns the errors in the peers' logs. No step or outage is a reason for one. */
   List<String> loggedErrors() {
-    return peers.stream()
-        .flatMap(peer -> peer.process().output().lines())
-        .filter(line -> line.contains("Z ERROR "))
-        .toList();
-  }
-
-  URI url(int peer) {
-    return peers.get(peer).process().url();
-  }
-
-  int grpcPort(int peer) {
-    return peers.get(peer).process().grpcPort();
-  }
-
-  Path folder(int peer) {
-    return peers.get(peer).process().folder();
+    return cluster.logged("Z ERROR ");
   }
 
   /** Returns the routes on which a request has succeeded. */
@@ -174,42 +131,12 @@ final class Servers implements AutoCloseable {
     return Set.copyOf(used);
   }
 
-  /** Like {@link #send}, for a caller that judges errors itself. */
-  Response ask(int peer, Request request) {
-    var outcome = send(peer, request);
-    return outcome instanceof RequestOutcome.Responded(int status, var text)
-        ? new Response(request, status, text, false)
-        : new Response(request, 0, outcome.toString(), false);
-  }
-
-  RequestOutcome send(int peer, Request request) {
-    var headers = new HashMap<>(request.headers());
-    headers.putIfAbsent(Tokens.HEADER, Tokens.KEY);
-    var body = Optional.ofNullable(request.body()).map(JsonNode::toString);
-    var method = request.route().method();
-    var outcome =
-        request.upload() == null
-            ? RequestOutcome.to(url(peer), method, request.target(), headers, body, RESPONSE_LIMIT)
-            : upload(peer, request.target(), headers, request.upload());
-    if (outcome.isOk()) {
-      used.add(request.route());
+  Response send(int peer, Request request) {
+    var response = peer(peer).send(request);
+    if (response.isOk()) {
+      used.add(Route.of(request));
     }
-    return outcome;
-  }
-
-  private RequestOutcome upload(int peer, String target, Map<String, String> headers, Path file) {
-    headers.put("Content-Type", "multipart/form-data; boundary=" + BOUNDARY);
-    var head = "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"snapshot\"\r\n\r\n";
-    try (var http = new RawHttpClient(url(peer), RESPONSE_LIMIT)) {
-      var form = new ByteArrayOutputStream();
-      form.write(head.getBytes(StandardCharsets.UTF_8));
-      Files.copy(file, form);
-      form.write(("\r\n--" + BOUNDARY + "--\r\n").getBytes(StandardCharsets.UTF_8));
-      var response = http.sendBytes("POST", target, headers, Optional.of(form.toByteArray()));
-      return new RequestOutcome.Responded(response.status(), response.text());
-    } catch (IOException e) {
-      return new RequestOutcome.Lost(e.toString());
-    }
+    return response;
   }
 
   @Override

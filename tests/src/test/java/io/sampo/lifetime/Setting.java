@@ -1,6 +1,7 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

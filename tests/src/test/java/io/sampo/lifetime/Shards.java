@@ -2,6 +2,12 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Request;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -66,9 +72,21 @@ final class Shards {
     return tenant;
   }
 
+  /** Returns the replicas of the normal peers. */
   Layout layout() {
-    return Layout.of(
-        life.client.read(Route.LAYOUT.at(life.collection)).result(), life.servers.listenerId());
+    return normal(wholeLayout());
+  }
+
+  private Layout wholeLayout() {
+    return Layout.of(life.client.read(Route.LAYOUT.at(life.collection)).result());
+  }
+
+  private Layout normal(Layout whole) {
+    return whole.where(replica -> !isListeners(replica));
+  }
+
+  private boolean isListeners(Layout.Replica replica) {
+    return life.servers.listenerId().equals(Optional.of(replica.peer()));
   }
 
   /** Returns the number of shards of each key that serves requests. */
@@ -88,16 +106,12 @@ final class Shards {
 
   /** Describes the layout if a replica is still to recover from an outage. */
   Optional<String> unrecovered() {
-    var layout = layout();
+    var others = wholeLayout().where(replica -> !replica.key().equals(tenant));
     return Waits.unless(
-        layout.replicas().stream()
-                .allMatch(replica ->
-                    replica.key().equals(tenant)
-                        || replica.state().matches("Active.*|Resharding.*"))
-            && layout.listened().stream()
-                .allMatch(
-                    replica -> replica.key().equals(tenant) || replica.state().equals("Listener")),
-        layout);
+        others.replicas().stream()
+            .allMatch(one ->
+                one.state().matches(isListeners(one) ? "Listener" : "Active.*|Resharding.*")),
+        others);
   }
 
   /** Forgets all background work, for a collection in which that tenant's key is still empty. */
@@ -118,8 +132,8 @@ final class Shards {
           life.recover();
           // Each call asks the next peer, and one that lags may not know of the work yet.
           var layouts =
-              Stream.generate(this::layout).limit(life.servers.count()).distinct().toList();
-          last.set(layouts.getFirst());
+              Stream.generate(this::wholeLayout).limit(life.servers.count()).distinct().toList();
+          last.set(normal(layouts.getFirst()));
           if (life.model.setting(Setting.DEFERS).asBoolean() && (moving || mayBeResharding())) {
             life.checkPoints(); // points that reach a new shard must not hide there
           }
@@ -146,10 +160,19 @@ final class Shards {
     return layout;
   }
 
-  private boolean isQuiet(Layout layout) {
-    return !layout.busy()
-        && (life.servers.listenerId().isEmpty() || layout.isListenedTo())
-        && layout.byShard().values().stream()
+  /** Returns true if any listener has a whole copy of each shard that serves requests. */
+  private boolean isListenedTo(Layout whole) {
+    var served = normal(whole).where(Layout.Replica::isActive).byShard().keySet();
+    return life.servers
+        .listenerId()
+        .map(id -> served.stream().allMatch(shard -> whole.state(shard, id).equals("Listener")))
+        .orElse(true);
+  }
+
+  private boolean isQuiet(Layout whole) {
+    return !whole.isChanging()
+        && isListenedTo(whole)
+        && normal(whole).byShard().values().stream()
             .allMatch(shard ->
                 (shard.getFirst().key().equals(tenant)
                         && shard.getFirst().state().equals("Partial"))
@@ -336,7 +359,7 @@ final class Shards {
     moving = true;
     movingSince = life.outages.awaitCalm().epoch();
     var response = life.attempt(command(Command.REPLICATE_POINTS, body));
-    if (!response.unknown()) {
+    if (!response.excused()) {
       response.require(200);
     }
   }
@@ -397,8 +420,7 @@ final class Shards {
       var drop = Json.object("shard_id", source.shard(), "peer_id", target);
       life.ensure(command(Command.DROP_REPLICA, drop), () -> !hasReplica(source.shard(), target));
     }
-    var body = Json.object("shard_id", source.shard(), "from_peer_id", source.peer());
-    body.put("to_peer_id", target).put("method", dice.pick(List.of("snapshot", "stream_records")));
+    var body = source.to(target).put("method", dice.pick(List.of("snapshot", "stream_records")));
     boolean copies = free.isEmpty() || dice.oneIn(3);
     life.recover();
     var response =
@@ -412,7 +434,7 @@ final class Shards {
 
   private boolean hasReplica(int shard, long peer) {
     life.recover();
-    return layout().replicas().stream().anyMatch(one -> one.shard() == shard && one.peer() == peer);
+    return !layout().state(shard, peer).isEmpty();
   }
 
   private Request command(Command command, ObjectNode body) {

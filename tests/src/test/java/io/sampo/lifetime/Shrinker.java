@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.sampo.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Options;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,7 +10,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
-  private static final Plan PLAN = Plan.draw(1, Options.parse("--steps", "200"));
+  private static final Plan PLAN = Plan.draw(1, Options.parse("lifetime --steps 200"));
 
   @Test
   void keepsOnlyTheStepsThatAFailureNeeds() {

@@ -1,26 +1,22 @@
 package io.sampo.lifetime;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.RequestOutcome;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.commons.io.function.Uncheck;
 
 /** A cluster that starts with one peer, and is the primary or the standby of all lives. */
-final class Site implements AutoCloseable {
+final class Site implements Rest, AutoCloseable {
   /** A collection whose shape changes gets a base after 60 intervals, and bases are costly. */
   private static final Duration ARCHIVE_INTERVAL = Duration.ofSeconds(2);
 
   /** Lives wait for each other, so a shorter time would close most replicas in each step. */
   private static final Duration IDLE = Duration.ofSeconds(10);
-
-  private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusMinutes(2);
 
   final String name;
   final Servers servers;
@@ -28,8 +24,8 @@ final class Site implements AutoCloseable {
   /** The way by which the other site reaches this one. */
   final Relay link;
 
-  final Status standbyStatus = new Status(() -> call("GET", "/standby"));
-  final Status archiveStatus = new Status(() -> call("GET", "/archives/status"));
+  final Status standbyStatus = new Status(() -> read("/standby"));
+  final Status archiveStatus = new Status(() -> read("/archives/status"));
 
   /** Whether a step has deleted or changed files in its store, which nobody may have read yet. */
   boolean hasDamagedStore;
@@ -43,7 +39,7 @@ final class Site implements AutoCloseable {
     servers.set("storage.snapshots_config.archive_interval_sec", "" + ARCHIVE_INTERVAL.toSeconds());
     servers.set("storage.residency.idle_sec", "" + IDLE.toSeconds());
     outages = new Outages(servers, 1, 0); // never started: site steps restart the servers
-    link = new Relay(servers.url(0).getPort());
+    link = new Relay(servers.peer(0).process().httpPort());
   }
 
   void addRemote(Site other) {
@@ -55,58 +51,26 @@ final class Site implements AutoCloseable {
     return new Life(prefix + name + lives.incrementAndGet(), traits, servers, outages);
   }
 
-  /** Sends a request for which lives have no {@link Route}. */
-  RequestOutcome.Responded send(String method, String path, Object... members) {
-    var body = Optional.of(Json.object(members).toString()).filter(_ -> members.length > 0);
-    var headers = Map.of(Tokens.HEADER, Tokens.KEY);
-    var outcome = RequestOutcome.to(servers.url(0), method, path, headers, body, RESPONSE_LIMIT);
-    if (outcome instanceof RequestOutcome.Responded response) {
-      return response;
-    }
-    throw new Violation("a site did not respond", outcome + " for " + path + " on " + name);
-  }
-
-  /** Sends a request that must succeed, and returns its result. */
-  JsonNode call(String method, String path, Object... members) {
-    var response = send(method, path, members);
-    if (!response.isOk()) {
-      throw new Violation(method + " got " + response.status(), response.text() + " for " + path);
-    }
-    return response.result();
+  /** Sends a request for which lives have no {@link Route}. The site must respond. */
+  @Override
+  public Response send(Request request) {
+    return servers.peer(0).send(request).requireArrival();
   }
 
   /** Copies the volume of the running peer at one instant, as a snapshot of its disk does. */
   void copyVolume(Path target) {
-    servers.whilePaused(0, () -> copy(volume(), target));
-  }
-
-  /** Unlike {@link Files#copy}, it keeps the holes of the WALs, which add up to gigabytes. */
-  private static void copy(Path source, Path target) {
-    try {
-      var command = new ProcessBuilder("cp", "-R", source.toString(), target.toString());
-      if (command.inheritIO().start().waitFor() != 0) {
-        throw new IllegalStateException("cannot copy " + source);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      throw Waits.interrupted(e);
-    }
+    servers.peer(0).copyWhilePaused(volume(), target);
   }
 
   /** Starts the peer, which must be down, on a copy of a volume. That uses the copy up. */
   void startOn(Path copy) {
     LocalCluster.delete(volume());
-    try {
-      Files.move(copy, volume());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> Files.move(copy, volume()));
     servers.start();
   }
 
   private Path volume() {
-    return servers.folder(0).resolve("storage");
+    return servers.peer(0).process().folder().resolve("storage");
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -158,12 +161,11 @@ final class SiteLife {
   /** Ends this life. */
   Failure fail(String during, RuntimeException e) {
     hasFailed = true;
-    var kind = e instanceof Violation violation ? violation.kind() : "the test broke";
-    var message = e instanceof Violation ? e.getMessage() : e + " " + List.of(e.getStackTrace());
+    var violation = Violation.of(e);
     return new Failure(
         plan.with(plan.entries().subList(0, taken)),
-        kind,
-        "in " + during + ": " + message,
+        violation.kind(),
+        "in " + during + ": " + violation.getMessage(),
         Stream.concat(log.stream(), life.client.log().stream()).toList());
   }
 }

@@ -1,7 +1,9 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Options;
+import io.sampo.harness.Waits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,7 +30,7 @@ final class SiteRunner {
 
   /** Runs all seeds, and returns the errors in the servers' logs. */
   List<String> run() {
-    options.plans().stream().gather(Gatherers.windowFixed(options.parallel())).forEach(this::run);
+    Plan.all(options).stream().gather(Gatherers.windowFixed(options.parallel())).forEach(this::run);
     return loggedErrors;
   }
 
@@ -52,7 +54,8 @@ final class SiteRunner {
   }
 
   private List<SiteStep> drawOrder(Dice dice) {
-    var steps = new ArrayList<>(options.siteSteps());
+    var steps = new ArrayList<>(List.of(SiteStep.values()));
+    steps.removeIf(options::omits);
     Collections.shuffle(steps, new SplittableRandom(dice.seed()));
     steps.sort(Comparator.comparing(step -> step == SiteStep.SECOND_PEER));
     return steps;
@@ -63,7 +66,6 @@ final class SiteRunner {
     sites.begin(name);
     step.run();
     sites.checkCopies();
-    System.out.printf(
-        "%s took %d s%n", name, Duration.ofNanos(System.nanoTime() - began).toSeconds());
+    System.out.printf("%s took %d s%n", name, Waits.since(began).toSeconds());
   }
 }

@@ -1,9 +1,9 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A primary, its standby and their bucket, with the lives that go through their steps together. */
@@ -62,9 +62,7 @@ final class Sites implements AutoCloseable {
 
   void onBoth(Consumer<Servers> action) {
     both().stream()
-        .map(site ->
-            CompletableFuture.runAsync(
-                () -> action.accept(site.servers), Thread::startVirtualThread))
+        .map(site -> Waits.run(() -> action.accept(site.servers)))
         .toList()
         .forEach(Waits::join);
   }

@@ -2,6 +2,7 @@ package io.sampo.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Options;
 import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,7 @@ class SitesFaultTest {
   @Test
   void everyCopyEqualsTheModelOrSaysThatItDoesNot() {
     var failures = new CopyOnWriteArrayList<Failure>();
-    var options = Options.parse("--sites", "2", "--seeds", "5");
+    var options = Options.parse("lifetime --sites 2 --seeds 5");
 
     var errors = new SiteRunner(folder, options, failures::add).run();
 

@@ -2,6 +2,7 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.sampo.harness.Json;
 import java.util.Locale;
 
 /**

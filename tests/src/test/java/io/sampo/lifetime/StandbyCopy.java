@@ -2,6 +2,8 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.List;
 
 /** The standby's copy of one life's collection. */
@@ -20,7 +22,7 @@ record StandbyCopy(Site standby, SiteLife owner) {
       var aliases = "/collections/" + life.collection + "/aliases";
       Waits.until(
           "the standby has an alias",
-          () -> Waits.unless(!standby.call("GET", aliases).path("aliases").isEmpty(), aliases));
+          () -> Waits.unless(!standby.read(aliases).path("aliases").isEmpty(), aliases));
     }
     check("a standby that is in sync", life.model);
   }

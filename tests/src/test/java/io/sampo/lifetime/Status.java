@@ -1,6 +1,8 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Json;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

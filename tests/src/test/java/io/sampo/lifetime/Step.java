@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
 import java.util.function.BiConsumer;
 
 /**

@@ -1,6 +1,11 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +41,8 @@ final class StreamCopy {
   private Optional<String> drain(Site site, Life life, int limit) {
     var path = "/collections/" + life.address() + "/changes";
     while (true) {
-      var response =
-          cursor == null
-              ? site.send("POST", path, "limit", limit, "start", "scan")
-              : site.send("POST", path, "limit", limit, "cursor", cursor);
+      var from = cursor == null ? Json.object("start", "scan") : Json.object("cursor", cursor);
+      var response = site.send(Request.of("POST", path, "").body(from.put("limit", limit)));
       if (response.status() == GONE && mayHaveGap) {
         life.client.note("# the reader starts again: " + response.text());
         mayHaveGap = false;

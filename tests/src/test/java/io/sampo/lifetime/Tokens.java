@@ -1,17 +1,14 @@
 package io.sampo.lifetime;
 
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.util.Base64;
+import io.sampo.harness.Json;
 import java.util.Collection;
 import java.util.List;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Signs access tokens with the servers' key. */
 final class Tokens {
-  static final String HEADER = "api-key";
   static final String KEY = "the-key-of-the-lifetime-test-servers";
 
   private Tokens() {}
@@ -27,28 +24,9 @@ final class Tokens {
     return sign(Json.object("collection", collection, "access", "krw", "shard_keys", bound));
   }
 
-  static String claimsOf(String token) {
-    var claims = token.substring(token.indexOf('.') + 1, token.lastIndexOf('.'));
-    return new String(Base64.getUrlDecoder().decode(claims), StandardCharsets.UTF_8);
-  }
-
   private static String sign(JsonNode access) {
-    var claims = Json.object("access", List.of(access));
-    var text = encode(bytes(Json.object("alg", "HS256"))) + "." + encode(bytes(claims));
-    try {
-      var mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(bytes(KEY), "HmacSHA256"));
-      return text + "." + encode(mac.doFinal(bytes(text)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private static byte[] bytes(Object text) {
-    return text.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String encode(byte[] bytes) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    return JWT.create()
+        .withPayload(Json.object("access", List.of(access)).toString())
+        .sign(Algorithm.HMAC256(KEY));
   }
 }

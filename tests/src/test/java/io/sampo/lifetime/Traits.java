@@ -1,5 +1,8 @@
 package io.sampo.lifetime;
 
+import io.sampo.harness.Dice;
+import io.sampo.harness.Options;
+
 /**
  * What stays the same throughout a life.
  *
@@ -21,15 +24,15 @@ record Traits(
   private static final int COLD_DIMENSION = 64;
 
   static Traits draw(Dice dice, Options options) {
-    boolean keyed = dice.below(5) < 2 && !options.standalone();
+    boolean keyed = dice.below(5) < 2 && !options.omits("cluster");
     return new Traits(
         options.peers(),
-        options.listener(),
-        options.standalone(),
+        options.listeners > 0,
+        options.omits("cluster"),
         keyed,
         dice.oneIn(2),
         dice.oneIn(5),
-        options.cold());
+        options.omits("cache"));
   }
 
   Shape drawDense(Dice dice) {

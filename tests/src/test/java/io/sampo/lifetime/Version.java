@@ -1,6 +1,8 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

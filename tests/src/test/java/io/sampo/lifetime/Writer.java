@@ -2,6 +2,13 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -57,7 +64,7 @@ final class Writer {
             .parameter("wait", waits)
             .parameter("ordering", dice.pick(List.of("weak", "medium", "strong")));
     if (dice.oneIn(5)) {
-      request = request.header(Tokens.HEADER, AccessSteps.writeToken(life, key));
+      request = request.header(Rest.KEY_HEADER, AccessSteps.writeToken(life, key));
     }
     send(write, request, true);
     for (int peer = 0; !waits && peer < life.servers.count(); peer++) {
@@ -211,7 +218,7 @@ final class Writer {
   private void send(Write write, Request request, boolean inspects) {
     boolean hasKey = write.headers().containsKey(KEY_HEADER);
     var response = life.attempt(request);
-    boolean repeated = response.unknown();
+    boolean repeated = response.excused();
     if (repeated) {
       if (inspects) {
         life.checkPoints(write.states(), Request.ANY_PEER);

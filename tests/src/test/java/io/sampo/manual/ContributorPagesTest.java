@@ -3,15 +3,11 @@ package io.sampo.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,30 +23,7 @@ class ContributorPagesTest {
   /** Matches the path of a page, and captures it and any anchor. */
   private static final Pattern PAGE = Pattern.compile("\\b(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
 
-  private static final List<Path> SOURCES = new ArrayList<>();
-
-  @BeforeAll
-  static void findSources() throws IOException {
-    Files.walkFileTree(
-        Page.ROOT,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes ignored) {
-            var name = Page.ROOT.relativize(directory).getFileName().toString();
-            return name.matches("target|test|node_modules|\\..*")
-                ? FileVisitResult.SKIP_SUBTREE
-                : FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes ignored) {
-            if (file.toString().endsWith(".java")) {
-              SOURCES.add(file);
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        });
-  }
+  private static final List<Path> SOURCES = Page.find(".java", "target", "test", "node_modules");
 
   @Test
   void glossaryIsShortAndNamesAClassForEachTerm() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Program;
 import io.sampo.manual.Page.Example;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,13 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Runs the code blocks of pages as written, except that Sampo's ports become free ones. */
 final class ExampleRunner {
   private static final Pattern PORT = Pattern.compile("\\b633\\d\\b");
-  private static final int TIMEOUT_MINUTES = 10;
 
   /** The commands that run a block as a program, by the block's language. */
   private static final Map<String, List<String>> INTERPRETERS =
@@ -59,7 +58,7 @@ final class ExampleRunner {
   }
 
   /** Runs a page's shell blocks and then its programs, and checks the results that it shows. */
-  void run(String name) throws IOException, InterruptedException {
+  void run(String name) throws IOException {
     var page = Page.read(Page.ROOT.resolve(name));
     assertThat(hasExamples(page)).as("%s has examples", name).isTrue();
     if (!page.examples("sh").isEmpty()) {
@@ -69,7 +68,7 @@ final class ExampleRunner {
   }
 
   /** Runs each Python and Java block of a page, and checks the results that the page shows. */
-  void runPrograms(String name) throws IOException, InterruptedException {
+  void runPrograms(String name) throws IOException {
     var page = Page.read(Page.ROOT.resolve(name));
     for (var interpreter : INTERPRETERS.entrySet()) {
       for (var example : page.examples(interpreter.getKey())) {
@@ -84,16 +83,16 @@ final class ExampleRunner {
   }
 
   /** Runs only the first shell block of a page, and checks the result that the page shows. */
-  void runFirstShellBlock(String page) throws IOException, InterruptedException {
+  void runFirstShellBlock(String page) throws IOException {
     runShell(examples("sh", page).subList(0, 1));
   }
 
   /** Runs the pages' shell blocks in one shell, and checks the results that the pages show. */
-  void runShell(String... pages) throws IOException, InterruptedException {
+  void runShell(String... pages) throws IOException {
     runShell(examples("sh", pages));
   }
 
-  private void runShell(List<Example> examples) throws IOException, InterruptedException {
+  private void runShell(List<Example> examples) throws IOException {
     var script = new StringBuilder(SHELL_PRELUDE);
     for (int i = 0; i < examples.size(); i++) {
       script.append("{\n%s} >\"$OUTPUTS/%d.out\"\n".formatted(examples.get(i).code(), i));
@@ -115,39 +114,20 @@ final class ExampleRunner {
   }
 
   /** Runs a program, which must succeed, and returns the file with its standard output. */
-  private Path execute(List<String> interpreter, String code)
-      throws IOException, InterruptedException {
+  private Path execute(List<String> interpreter, String code) throws IOException {
     var script = Files.writeString(directory.resolve("examples"), withFreePorts(code));
-    var log = directory.resolve("examples.log");
-    var output = directory.resolve("examples.out");
-    var command = new ArrayList<>(interpreter);
-    command.add(script.toString());
-    var builder =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectError(log.toFile())
-            .redirectOutput(output.toFile());
-    var environment = builder.environment();
-    environment.put("PATH", Page.ROOT.resolve("bin") + ":" + environment.get("PATH"));
-    environment.put("OUTPUTS", directory.toString());
-    environment.put("no_proxy", "*");
-    environment.put("SAMPO_URL", withFreePorts("http://localhost:6333"));
-    environment.put("SAMPO_BUILD", "never");
-    environment.put("SAMPO_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
-    var process = builder.start();
-    try {
-      process.getOutputStream().close();
-      boolean passed =
-          process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
-      assertThat(passed)
-          .withFailMessage(
-              "An example failed:%n%s%s", Files.readString(output), Files.readString(log))
-          .isTrue();
-      return output;
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+    var output =
+        Program.of(interpreter, script)
+            .in(directory)
+            .apart()
+            .with("PATH", Page.ROOT.resolve("bin") + ":" + System.getenv("PATH"))
+            .with("OUTPUTS", directory)
+            .with("no_proxy", "*")
+            .with("SAMPO_URL", withFreePorts("http://localhost:6333"))
+            .with("SAMPO_BUILD", "never")
+            .with("SAMPO_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1")
+            .succeed();
+    return Files.writeString(directory.resolve("examples.out"), output);
   }
 
   private String withFreePorts(String code) {

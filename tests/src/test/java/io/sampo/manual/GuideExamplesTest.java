@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +30,8 @@ class GuideExamplesTest {
           "docs/guides/recommendations.md",
           "docs/guides/explain.md");
 
-  private static MockModelServer models;
-  private static SampoProcess server;
+  @AutoClose private static MockModelServer models;
+  @AutoClose private static SampoProcess server;
 
   @BeforeAll
   static void startServer(@TempDir Path directory) throws IOException {
@@ -44,12 +44,6 @@ class GuideExamplesTest {
                 models.url(),
                 "QDRANT__INFERENCE__PROVIDERS__RANKER__RERANK_MODELS",
                 "ms-marco-MiniLM-L6-v2"));
-  }
-
-  @AfterAll
-  static void stopServer() {
-    server.close();
-    models.close();
   }
 
   @Test

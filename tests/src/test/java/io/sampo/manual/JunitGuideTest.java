@@ -2,10 +2,11 @@ package io.sampo.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -95,20 +96,11 @@ class JunitGuideTest {
     }
   }
 
-  private String run(Path directory, String script) throws IOException, InterruptedException {
-    var log = folder.resolve("log");
-    var builder = new ProcessBuilder("bash", "-eo", "pipefail", "-c", script);
-    builder.environment().put("MAVEN_OPTS", "-Dmaven.repo.local=" + REPOSITORY);
-    builder.directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-    var process = builder.start();
-    try {
-      boolean ended = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
-      var output = Files.readString(log);
-      assertThat(ended && process.exitValue() == 0).as("%s%n%s", script, output).isTrue();
-      return output;
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+  private static String run(Path directory, String script) {
+    return Program.of("bash", "-eo", "pipefail", "-c", script)
+        .in(directory)
+        .with("MAVEN_OPTS", "-Dmaven.repo.local=" + REPOSITORY)
+        .within(Duration.ofMinutes(LIMIT_MINUTES))
+        .succeed();
   }
 }

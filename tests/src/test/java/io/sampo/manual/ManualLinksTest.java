@@ -2,13 +2,9 @@ package io.sampo.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,26 +20,8 @@ class ManualLinksTest {
   private static final Map<Path, Page> PAGES = new TreeMap<>();
 
   @BeforeAll
-  static void readPages() throws IOException {
-    Files.walkFileTree(
-        Page.ROOT,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes ignored) {
-            var name = Page.ROOT.relativize(directory).getFileName().toString();
-            return name.matches("target|node_modules|\\..*")
-                ? FileVisitResult.SKIP_SUBTREE
-                : FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes ignored) {
-            if (file.toString().endsWith(".md")) {
-              PAGES.put(file, Page.read(file));
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        });
+  static void readPages() {
+    Page.find(".md", "target", "node_modules").forEach(file -> PAGES.put(file, Page.read(file)));
     assertThat(PAGES).containsKey(Page.ROOT.resolve("README.md"));
   }
 

@@ -2,8 +2,7 @@ package io.sampo.manual;
 
 import static java.util.stream.Collectors.joining;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.commonmark.node.Code;
 import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Heading;
@@ -31,11 +31,21 @@ record Page(Path file, Node document) {
   record Example(String code, @Nullable String shownJson, @Nullable String shownText) {}
 
   static Page read(Path file) {
-    try {
-      return new Page(file, Parser.builder().build().parse(Files.readString(file)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(
+        () -> new Page(file, Parser.builder().build().parse(Files.readString(file))));
+  }
+
+  /** Returns the files with this ending, outside of hidden directories and those of these names. */
+  static List<Path> find(String ending, String... skipped) {
+    var pruned = Stream.of(skipped).flatMap(name -> Stream.of("-o", "-name", name)).toList();
+    var selection = List.of(")", "-prune", "-o", "-name", "*" + ending, "-print");
+    return Program.of("find", ROOT, "-mindepth", 1, "(", "-name", ".*", pruned, selection)
+        .apart()
+        .run()
+        .output()
+        .lines()
+        .map(Path::of)
+        .toList();
   }
 
   /** Returns the destinations of all links and images. */

@@ -3,11 +3,8 @@ package io.sampo.manual;
 import static io.qdrant.client.PointIdFactory.id;
 import static io.qdrant.client.ValueFactory.value;
 import static io.qdrant.client.VectorsFactory.vectors;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import io.grpc.Grpc;
 import io.grpc.TlsChannelCredentials;
 import io.qdrant.client.QdrantClient;
@@ -15,13 +12,12 @@ import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.SampoProcess;
-import io.sampo.peers.Programs;
+import io.sampo.harness.Json;
+import io.sampo.harness.Program;
+import io.sampo.harness.Website;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -46,16 +42,9 @@ class ReverseProxyTest {
 
   @Test
   void servesRestGrpcUploadsAndReadiness() throws Exception {
-    var unready = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    unready.createContext(
-        "/",
-        exchange -> {
-          exchange.sendResponseHeaders(503, -1);
-          exchange.close();
-        });
-    unready.start();
-    try (var server = SampoProcess.start(folder, Map.of("QDRANT__SERVICE__API_KEY", KEY))) {
-      var nginx = startNginx(server, unready.getAddress().getPort());
+    try (var unready = Website.of(503, new byte[0]);
+        var server = SampoProcess.start(folder, Map.of("QDRANT__SERVICE__API_KEY", KEY))) {
+      var nginx = startNginx(server, unready.port());
       try {
         curl("/livez", "--retry", "30", "--retry-connrefused", "--retry-delay", "1");
         for (int peer = 0; peer < 3; peer++) {
@@ -69,8 +58,6 @@ class ReverseProxyTest {
       } finally {
         nginx.destroyForcibly().waitFor();
       }
-    } finally {
-      unready.stop(0);
     }
   }
 
@@ -95,7 +82,7 @@ class ReverseProxyTest {
 
   /** A second field makes the form larger than the limit on other bodies. */
   private void restoreFromALargeUpload() throws IOException {
-    var created = new ObjectMapper().readTree(curl(COLLECTION + "/snapshots", "-XPOST"));
+    var created = Json.MAPPER.readTree(curl(COLLECTION + "/snapshots", "-XPOST"));
     var name = created.at("/result/name").asText().replace("%", "%25").replace(" ", "%20");
     curl(COLLECTION + "/snapshots/" + name, "-o", "snapshot");
     Files.write(folder.resolve("padding"), new byte[33 << 20]);
@@ -104,10 +91,11 @@ class ReverseProxyTest {
   }
 
   private Process startNginx(SampoProcess server, int unreadyPort) throws IOException {
-    Programs.run(
-        folder,
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=proxy -keyout sampo.key -out sampo.crt"
-            + " -addext subjectAltName=IP:127.0.0.1");
+    Program.line(
+            "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=proxy -keyout sampo.key -out sampo.crt"
+                + " -addext subjectAltName=IP:127.0.0.1")
+        .in(folder)
+        .succeed();
     var page = Page.read(Page.ROOT.resolve("docs/operations/reverse-proxy.md"));
     var config =
         page.examples("nginx")
@@ -139,16 +127,13 @@ class ReverseProxyTest {
 
   /** Sends a request through the proxy that must succeed, and returns curl's output. */
   private String curl(String path, String... options) throws IOException {
-    var command = new ArrayList<>(List.of("curl", "-sS", "--fail", "--noproxy", "*"));
-    command.addAll(List.of("--cacert", "sampo.crt", "-H", "api-key: " + KEY));
-    command.addAll(List.of(options));
-    command.add("https://127.0.0.1:" + restPort + path);
-    var process =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
-    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.onExit().join().exitValue())
-        .as("%s: %s%n%s", path, output, Files.readString(folder.resolve("nginx.log")))
+    var common = List.of("-sS", "--fail", "--noproxy", "*", "--cacert", "sampo.crt");
+    var url = "https://127.0.0.1:" + restPort + path;
+    var result =
+        Program.of("curl", common, "-H", "api-key: " + KEY, List.of(options), url).in(folder).run();
+    assertThat(result.code())
+        .as("%s: %s%n%s", path, result, Files.readString(folder.resolve("nginx.log")))
         .isZero();
-    return output;
+    return result.output();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.harness.Json;
 import io.sampo.manual.Page.Example;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
 
 /** Compares an example's output with the result that its page shows. */
 final class ShownResult {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** The manual rounds scores to three decimals. */
   private static final double TOLERANCE = 0.001;
@@ -26,7 +25,7 @@ final class ShownResult {
     if (example.shownJson() != null) {
       var response = lastResponse(output);
       var context = example.code() + "returned " + response;
-      assertContains(response, JSON.readTree(example.shownJson()), context);
+      assertContains(response, Json.MAPPER.readTree(example.shownJson()), context);
     }
     if (example.shownText() != null) {
       var printed = Files.readString(output);
@@ -51,7 +50,8 @@ final class ShownResult {
   }
 
   private static JsonNode lastResponse(Path output) throws IOException {
-    try (var responses = JSON.readerFor(JsonNode.class).<JsonNode>readValues(output.toFile())) {
+    try (var responses =
+        Json.MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(output.toFile())) {
       return responses.readAll().getLast();
     }
   }

@@ -1,12 +1,11 @@
 package io.sampo.peers;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -57,6 +56,11 @@ public final class Clusters
     return opened(LocalCluster.direct(folder(), size));
   }
 
+  /** Starts a cluster whose peers connect directly. */
+  public LocalCluster started(int size) {
+    return direct(size).start();
+  }
+
   /** Creates an unstarted cluster whose network can be partitioned. */
   public LocalCluster cuttable(int size) {
     requireLoopbackNetwork();
@@ -83,11 +87,7 @@ public final class Clusters
   }
 
   private static Path createFolder() {
-    try {
-      return Files.createTempDirectory("sampo-cluster");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> Files.createTempDirectory("sampo-cluster"));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sampo.peers;
 
+import io.sampo.harness.Response;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -20,12 +21,11 @@ public final class CollectionLedger {
   }
 
   private final Map<String, ExpectedState> fates = new TreeMap<>();
-  private final Map<RequestOutcome.Verdict, Integer> verdicts =
-      new EnumMap<>(RequestOutcome.Verdict.class);
+  private final Map<Response.Verdict, Integer> verdicts = new EnumMap<>(Response.Verdict.class);
   private final List<String> wrong = new ArrayList<>();
 
   /** Records the outcome of creating a collection with a previously unused name. */
-  public synchronized void created(String name, RequestOutcome response) {
+  public synchronized void created(String name, Response response) {
     fates.put(
         name,
         switch (count(response)) {
@@ -33,8 +33,8 @@ public final class CollectionLedger {
           case REJECTED -> ExpectedState.ABSENT;
           case UNKNOWN -> ExpectedState.UNKNOWN;
         });
-    if (response instanceof RequestOutcome.Responded(int status, var text) && status == 409) {
-      wrong.add(name + " was asked for once and is said to exist: " + text);
+    if (response.status() == 409) {
+      wrong.add(name + " was asked for once and is said to exist: " + response.text());
     }
   }
 
@@ -42,11 +42,11 @@ public final class CollectionLedger {
    * Records the outcome of the single attempt to delete a collection whose creation was
    * acknowledged.
    */
-  public synchronized void deleted(String name, RequestOutcome response) {
+  public synchronized void deleted(String name, Response response) {
     switch (count(response)) {
       case ACKNOWLEDGED -> {
         fates.put(name, ExpectedState.ABSENT);
-        if (response instanceof RequestOutcome.Responded given && !given.result().asBoolean()) {
+        if (!response.result().asBoolean()) {
           wrong.add(name + " was acknowledged, and is not there when it is deleted");
         }
       }
@@ -57,7 +57,7 @@ public final class CollectionLedger {
     }
   }
 
-  private RequestOutcome.Verdict count(RequestOutcome response) {
+  private Response.Verdict count(Response response) {
     var verdict = response.verdict();
     verdicts.merge(verdict, 1, Integer::sum);
     return verdict;
@@ -72,7 +72,7 @@ public final class CollectionLedger {
   }
 
   /** Returns the number of operations with this verdict. */
-  public synchronized int count(RequestOutcome.Verdict verdict) {
+  public synchronized int count(Response.Verdict verdict) {
     return verdicts.getOrDefault(verdict, 0);
   }
 

@@ -1,31 +1,38 @@
 package io.sampo.peers;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Program;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import io.sampo.junit.process.Shell;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * A cluster of local peer processes. The first peer bootstraps it and the others join. {@link
  * #close} stops them all. Not thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
-  private static final Duration FORMATION_LIMIT = Duration.ofMinutes(2);
-  private static final Duration AGREEMENT_LIMIT = Duration.ofMinutes(1);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration CHANGE_LIMIT = Duration.ofSeconds(5);
   private static final int LAST_LINES = 60;
   public static final int MAX_VOTERS = 5;
   private static final Pattern HOSTED =
@@ -106,11 +113,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private Path fresh(String name) {
-    try {
-      return Files.createDirectories(folder.resolve(name));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> Files.createDirectories(folder.resolve(name)));
   }
 
   /** Assigns new ports to a stopped peer for its next start. */
@@ -132,14 +135,19 @@ public final class LocalCluster implements AutoCloseable {
     Shell.delete(folder);
   }
 
-  /** Starts all peers at once, waits until they form one cluster and returns the time waited. */
-  public Duration start() {
+  /** Copies a directory. It keeps the holes of the WALs, which add up to gigabytes. */
+  public static void copy(Path source, Path target) {
+    Program.of("cp", "-R", source, target).succeed();
+  }
+
+  /** Starts all peers at once, and waits until they form one cluster. */
+  public LocalCluster start() {
     peers.forEach(Peer::launch);
-    var took = awaitAgreement(FORMATION_LIMIT);
+    awaitAgreement();
     if (running().size() < peers.size()) {
       throw new AssertionError("a peer exited during formation\n" + logs());
     }
-    return took;
+    return this;
   }
 
   public List<Peer> peers() {
@@ -153,6 +161,46 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the peers that are alive and not paused. */
   public List<Peer> running() {
     return peers.stream().filter(Peer::isRunning).toList();
+  }
+
+  /** Returns all peers but these. */
+  public List<Peer> others(Peer... left) {
+    return peers.stream().filter(peer -> !List.of(left).contains(peer)).toList();
+  }
+
+  /** Sets a configuration key of the present peers for later starts. */
+  public LocalCluster set(String key, String value) {
+    peers.forEach(peer -> peer.set(key, value));
+    return this;
+  }
+
+  /** Returns the lines of all logs that contain the text. */
+  public List<String> logged(String text) {
+    return peers.stream().flatMap(peer -> peer.logged(text).stream()).toList();
+  }
+
+  /** Heals the network, and resumes or starts the peers that do not run. */
+  public void revive() {
+    network.ifPresent(PartitionProxy::heal);
+    for (var peer : peers) {
+      if (peer.isPaused()) {
+        peer.resume();
+      } else if (!peer.isRunning()) {
+        peer.launch();
+      }
+    }
+    awaitAgreement();
+  }
+
+  /** Deletes all collections. */
+  public void dropCollections() {
+    awaitTrue(
+        "empty cluster",
+        () -> {
+          var names = awaitSameCollections();
+          names.forEach(name -> peer(0).drop(name, Waits.LIMIT));
+          return names.isEmpty();
+        });
   }
 
   /** Stops a peer and removes it from this fixture. */
@@ -178,7 +226,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits for a leader and returns the peer that most peers report as leader. */
   public Peer leader() {
-    return await("a leader", AGREEMENT_LIMIT, this::leaderNow);
+    return await("a leader", this::leaderNow);
   }
 
   private Optional<Peer> leaderNow() {
@@ -196,7 +244,6 @@ public final class LocalCluster implements AutoCloseable {
   public Peer coordinatorsHost() {
     return await(
         "a host of the coordinator",
-        AGREEMENT_LIMIT,
         () ->
             peers.stream()
                 .filter(peer -> hostedSince(peer).isPresent())
@@ -232,12 +279,10 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Waits until all running peers are ready, know each other and report the same leader and commit
-   * index. Returns the time waited.
+   * index.
    */
-  public Duration awaitAgreement(Duration limit) {
-    var from = System.nanoTime();
-    awaitTrue("agreement", limit, this::agree);
-    return Duration.ofNanos(System.nanoTime() - from);
+  public void awaitAgreement() {
+    awaitTrue("agreement", this::agree);
   }
 
   private boolean agree() {
@@ -255,55 +300,34 @@ public final class LocalCluster implements AutoCloseable {
         && running.stream().allMatch(Peer::isReady);
   }
 
-  /** Waits for recovery after a fault, with a timeout that only a failing test reaches. */
-  public void awaitHealth() {
-    awaitHealth(AGREEMENT_LIMIT);
-  }
-
   /**
    * Checks recovery after a fault: all peers must agree, then a new collection must be created,
-   * then all must list it, each within {@code limit}. Returns the time until the creation.
+   * then all must list it.
    */
-  public Duration awaitHealth(Duration limit) {
-    return awaitAgreement(limit).plus(awaitCreate(limit));
-  }
-
-  private Duration awaitCreate(Duration limit) {
-    var from = System.nanoTime();
+  public void awaitHealth() {
+    awaitAgreement();
     var turn = new AtomicInteger();
-    var responses = new ArrayList<RequestOutcome>();
-    var name =
-        await(
-            "a created collection",
-            limit,
-            () -> {
-              var fresh = newName();
-              var asked = running();
-              var response =
-                  asked
-                      .get(turn.getAndIncrement() % asked.size())
-                      .create(fresh, Duration.ofSeconds(5));
-              responses.add(response);
-              return response.isOk() ? Optional.of(fresh) : Optional.empty();
-            },
-            () -> "answers: " + responses);
-    var took = Duration.ofNanos(System.nanoTime() - from);
-    awaitTrue(
-        name + " everywhere", limit, () -> running().stream().allMatch(peer -> lists(peer, name)));
-    running().getFirst().drop(name, Duration.ofSeconds(5));
-    return took;
+    var name = new AtomicReference<String>("");
+    awaitOk(
+        "a created collection",
+        () -> {
+          var asked = running();
+          name.set(newName());
+          return asked.get(turn.getAndIncrement() % asked.size()).create(name.get(), CHANGE_LIMIT);
+        });
+    awaitEverywhere(Objects.requireNonNull(name.get()));
+    running().getFirst().drop(name.get(), CHANGE_LIMIT);
   }
 
-  /** Returns whether the peer lists the collection. */
-  public static boolean lists(Peer peer, String collection) {
-    return peer.collections().map(names -> names.contains(collection)).orElse(false);
+  /** Waits until all running peers list a collection. */
+  public void awaitEverywhere(String collection) {
+    awaitAll(collection + " everywhere", peer -> peer.lists(collection));
   }
 
   /** Waits until all running peers list the same collections, and returns their names. */
   public Set<String> awaitSameCollections() {
     return await(
         "the same collections everywhere",
-        AGREEMENT_LIMIT,
         () -> {
           var running = running();
           var lists = running.stream().flatMap(peer -> peer.collections().stream()).toList();
@@ -313,46 +337,45 @@ public final class LocalCluster implements AutoCloseable {
         });
   }
 
-  /** Polls until the condition holds. On timeout, fails with the state and logs of all peers. */
-  public void awaitTrue(String what, Duration limit, BooleanSupplier condition) {
-    await(what, limit, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+  /** Polls until the condition holds. On timeout, fails with the state of all peers. */
+  public void awaitTrue(String what, BooleanSupplier condition) {
+    await(what, condition::getAsBoolean, holds -> holds);
+  }
+
+  /** Polls until the condition holds for all running peers. */
+  public void awaitAll(String what, Predicate<Peer> condition) {
+    awaitTrue(what, () -> running().stream().allMatch(condition));
+  }
+
+  /** Repeats a request until it succeeds, and returns its result. */
+  public JsonNode awaitOk(String what, Supplier<Response> request) {
+    return await(what, request, Response::isOk).result();
+  }
+
+  /** Repeats a request after a timeout or a server error, which a busy machine can cause. */
+  public Response insist(Rest asked, Request request) {
+    return await(
+        "response to " + request, () -> asked.send(request), response -> !response.isOutage());
+  }
+
+  /** Polls until the supplier returns a value. */
+  public <T> T await(String what, Supplier<Optional<T>> value) {
+    return await(what, value, Optional::isPresent).orElseThrow();
   }
 
   /**
-   * Polls until the supplier returns a value. On timeout, fails with the state and logs of all
-   * peers.
+   * Polls until a value is the awaited one. Fails with the last value, at once if a peer crashes.
    */
-  public <T> T await(String what, Duration limit, Supplier<Optional<T>> value) {
-    return await(what, limit, value, () -> "");
-  }
-
-  private <T> T await(
-      String what, Duration limit, Supplier<Optional<T>> value, Supplier<String> more) {
-    long deadline = System.nanoTime() + limit.toNanos();
-    var found = value.get();
-    while (found.isEmpty()) {
-      for (var peer : peers) {
-        if (peer.process().hasCrashed()) {
-          throw new AssertionError("no %s, because %s has crashed".formatted(what, peer));
-        }
-      }
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError(
-            "no %s after %s%n%s%n%s".formatted(what, limit, more.get(), state()));
-      }
-      pause();
-      found = value.get();
+  public <T> T await(String what, Supplier<T> poll, Predicate<T> isAwaited) {
+    var last =
+        Patience.alert(Waits.LIMIT)
+            .poll(
+                poll,
+                isAwaited.or(_ -> peers.stream().anyMatch(peer -> peer.process().hasCrashed())));
+    if (!isAwaited.test(last)) {
+      throw new Violation("no " + what, last + "\n" + state());
     }
-    return found.get();
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    return last;
   }
 
   /** Describes each peer's state, one per line. */
@@ -362,7 +385,10 @@ public final class LocalCluster implements AutoCloseable {
 
   private static String state(Peer peer) {
     if (!peer.isRunning()) {
-      return peer + (peer.isPaused() ? " is paused" : " is down");
+      return peer
+          + (peer.isPaused()
+              ? " is paused"
+              : peer.process().hasCrashed() ? " has crashed" : " is down");
     }
     return "%s, process %d, %s: ready %s, %s, collections %s"
         .formatted(

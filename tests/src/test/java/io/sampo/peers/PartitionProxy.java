@@ -1,5 +1,6 @@
 package io.sampo.peers;
 
+import io.sampo.harness.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -19,8 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * A TCP proxy that injects partitions and delays between local peers. Peers bind to 127.0.0.1 and
@@ -40,8 +40,6 @@ public final class PartitionProxy implements AutoCloseable {
   private static final int PEERS_PER_OCTET = 250;
 
   private final String prefix;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
   private final Set<Link> cuts = new HashSet<>();
   private final Map<Link, Duration> delays = new HashMap<>();
   private final Set<Integer> peers = new HashSet<>();
@@ -53,15 +51,8 @@ public final class PartitionProxy implements AutoCloseable {
   private record Listener(OptionalInt from, int to, ServerSocket socket, Thread acceptor) {
     /** Waits for the acceptor too, which holds the port until it has woken. */
     void close() {
-      try {
-        socket.close();
-        acceptor.join();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException(e);
-      }
+      Uncheck.run(socket::close);
+      Waits.await(acceptor::join);
     }
   }
 
@@ -177,13 +168,8 @@ public final class PartitionProxy implements AutoCloseable {
   }
 
   /** Returns the peers that can connect to this peer: all but itself. */
-  Collection<Integer> callersOf(int peer) {
-    lock.lock();
-    try {
-      return peers.stream().filter(other -> other != peer).toList();
-    } finally {
-      lock.unlock();
-    }
+  synchronized Collection<Integer> callersOf(int peer) {
+    return peers.stream().filter(other -> other != peer).toList();
   }
 
   /** Blocks traffic in one direction. */
@@ -239,23 +225,13 @@ public final class PartitionProxy implements AutoCloseable {
     });
   }
 
-  private void change(Runnable change) {
-    lock.lock();
-    try {
-      change.run();
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+  private synchronized void change(Runnable change) {
+    change.run();
+    notifyAll();
   }
 
-  Duration delayOf(Optional<Link> link) {
-    lock.lock();
-    try {
-      return link.map(known -> delays.getOrDefault(known, Duration.ZERO)).orElse(Duration.ZERO);
-    } finally {
-      lock.unlock();
-    }
+  synchronized Duration delayOf(Optional<Link> link) {
+    return link.map(delays::get).orElse(Duration.ZERO);
   }
 
   /**
@@ -263,14 +239,10 @@ public final class PartitionProxy implements AutoCloseable {
    *
    * @param forward whether the bytes flow toward the called peer
    */
-  void awaitOpen(ProxiedConnection connection, boolean forward) throws InterruptedException {
-    lock.lock();
-    try {
-      while (!closed && isCut(connection, forward)) {
-        changed.await();
-      }
-    } finally {
-      lock.unlock();
+  synchronized void awaitOpen(ProxiedConnection connection, boolean forward)
+      throws InterruptedException {
+    while (!closed && isCut(connection, forward)) {
+      wait();
     }
   }
 

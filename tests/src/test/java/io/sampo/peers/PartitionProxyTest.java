@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.harness.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -142,7 +143,7 @@ class PartitionProxyTest {
       send(pair.caller, "slow");
       arrives(pair.target, "slow");
 
-      assertThat(Duration.ofNanos(System.nanoTime() - from)).isGreaterThan(Duration.ofMillis(290));
+      assertThat(Waits.since(from)).isGreaterThan(Duration.ofMillis(290));
     }
   }
 

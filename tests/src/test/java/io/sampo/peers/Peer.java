@@ -1,8 +1,15 @@
 package io.sampo.peers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Program;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +24,9 @@ import java.util.TreeSet;
  * One server process of a test cluster, which keeps its ports, files and address across restarts.
  * One thread controls the process; any thread may send requests.
  */
-public final class Peer implements AutoCloseable {
-  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(15);
+public final class Peer implements Rest, AutoCloseable {
+  /** For the requests of a poll, which may meet a peer that has just been paused. */
+  private static final Duration POLL_LIMIT = Duration.ofSeconds(15);
 
   /** Added to the server-side timeout, so that the server responds before the client times out. */
   private static final Duration RESPONSE_SLACK = Duration.ofSeconds(5);
@@ -36,6 +44,7 @@ public final class Peer implements AutoCloseable {
   private Optional<PeerClock> clock = Optional.empty();
   private Optional<SmallDisk> disk = Optional.empty();
   private String scheme = "http";
+  private volatile Optional<String> key = Optional.empty();
 
   Peer(int number, String host, Path folder, Optional<String> bootstrap) {
     this.number = number;
@@ -82,13 +91,19 @@ public final class Peer implements AutoCloseable {
   }
 
   /** Sets a configuration key, such as {@code storage.node_type}, for later starts. */
-  public void set(String key, String value) {
-    settings.put(SampoProcess.variable(key), value);
+  public void set(String name, String value) {
+    settings.put(SampoProcess.variable(name), value);
+  }
+
+  /** Makes the peer demand an API key from its next start, and its requests carry that key. */
+  public void requireKey(String apiKey) {
+    set("service.api_key", apiKey);
+    key = Optional.of(apiKey);
   }
 
   /** Resets a configuration key to its default for later starts. */
-  public void unset(String key) {
-    settings.remove(SampoProcess.variable(key));
+  public void unset(String name) {
+    settings.remove(SampoProcess.variable(name));
   }
 
   /** Sets an environment variable for later starts. */
@@ -194,9 +209,15 @@ public final class Peer implements AutoCloseable {
   }
 
   /** Starts the peer and waits until it is ready. */
-  public void start(Duration limit) {
+  public void start() {
     launch();
-    process.awaitReady(limit);
+    process.awaitReady(Waits.LIMIT);
+  }
+
+  /** Stops the peer gracefully, and starts it again. */
+  public void restart() {
+    terminate();
+    start();
   }
 
   public void kill() {
@@ -217,6 +238,16 @@ public final class Peer implements AutoCloseable {
     process.resume();
   }
 
+  /** Copies a directory of the running peer at one instant, as a snapshot of its disk does. */
+  public void copyWhilePaused(Path source, Path target) {
+    pause();
+    try {
+      LocalCluster.copy(source, target);
+    } finally {
+      resume();
+    }
+  }
+
   /** Returns whether the peer's log contains the text. */
   public boolean logs(String text) {
     return process.output().contains(text);
@@ -232,63 +263,69 @@ public final class Peer implements AutoCloseable {
   }
 
   public boolean isReady() {
-    return get("/readyz").isOk();
+    return within(POLL_LIMIT).get("/readyz").isOk();
   }
 
-  public RequestOutcome get(String path) {
-    return RequestOutcome.to(process.url(), "GET", path, Optional.empty(), REQUEST_LIMIT);
+  @Override
+  public Response send(Request request) {
+    return key.map(own -> process.with(KEY_HEADER, own)).orElse(process).send(request);
   }
 
-  /** Sends a request for which the server may take up to {@code limit}. */
-  public RequestOutcome send(String method, String path, Optional<String> body, Duration limit) {
-    return RequestOutcome.to(process.url(), method, path, body, limit.plus(RESPONSE_SLACK));
+  /** Returns a {@code sampo} command that talks to this peer. */
+  public Program cli(List<String> arguments) {
+    var program = SampoProcess.cli(arguments).with("SAMPO_URL", process.url());
+    return key.map(own -> program.with("SAMPO_API_KEY", own)).orElse(program);
   }
 
-  /** Sends a request that must succeed, and returns its result. An empty body is omitted. */
-  public JsonNode call(String method, String path, String body, Duration limit) {
-    var outcome = send(method, path, Optional.of(body).filter(text -> !text.isEmpty()), limit);
-    if (outcome instanceof RequestOutcome.Responded response && response.isOk()) {
-      return response.result();
-    }
-    throw new AssertionError("%s %s %s on %s: %s".formatted(method, path, body, this, outcome));
+  /** Returns the id of the running peer. */
+  public long id() {
+    return read("/cluster").path("peer_id").asLong();
+  }
+
+  /** Asks this peer to remove another, with a query such as {@code force=true}. */
+  public Response remove(long id, String query) {
+    return delete("/cluster/peer/" + id + (query.isEmpty() ? "" : "?" + query));
   }
 
   /** Creates a small collection of one shard. */
-  public RequestOutcome create(String collection, Duration limit) {
-    return send(
-        "PUT",
-        "/collections/" + collection + "?timeout=" + limit.toSeconds(),
-        Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"shard_number\": 1}"),
-        limit);
+  public Response create(String collection, Duration limit) {
+    var body = "{'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1}";
+    return send(timed(Request.of("PUT", "/collections/" + collection, body), limit));
   }
 
-  public RequestOutcome drop(String collection, Duration limit) {
-    return send(
-        "DELETE",
-        "/collections/" + collection + "?timeout=" + limit.toSeconds(),
-        Optional.empty(),
-        limit);
+  public Response drop(String collection, Duration limit) {
+    return send(timed(Request.of("DELETE", "/collections/" + collection, ""), limit));
+  }
+
+  /** Gives the server a timeout, which ends before the client's. */
+  public static Request timed(Request request, Duration limit) {
+    return request.parameter("timeout", limit.toSeconds()).within(limit.plus(RESPONSE_SLACK));
   }
 
   /** Returns the peer's view of the cluster, or empty if the request fails. */
   public Optional<ClusterView> view() {
-    return get("/cluster") instanceof RequestOutcome.Responded given && given.status() == 200
-        ? Optional.of(ClusterView.of(given.result()))
-        : Optional.empty();
+    return within(POLL_LIMIT).get("/cluster").ifOk().map(ClusterView::of);
   }
 
   /** Returns all collection names, or empty if the request fails. */
   public Optional<Set<String>> collections() {
-    if (!(get("/collections") instanceof RequestOutcome.Responded given) || given.status() != 200) {
-      return Optional.empty();
-    }
-    var names = new TreeSet<String>();
-    for (JsonNode collection : given.result().path("collections")) {
-      if (!names.add(collection.path("name").asText())) {
-        throw new IllegalStateException("listed twice: " + given.text());
-      }
-    }
-    return Optional.of(names);
+    return within(POLL_LIMIT).get("/collections").ifOk().map(Peer::namesIn);
+  }
+
+  private static Set<String> namesIn(JsonNode result) {
+    var names = result.findValuesAsText("name");
+    assertThat(names).doesNotHaveDuplicates();
+    return new TreeSet<>(names);
+  }
+
+  /** Returns whether the peer lists the collection. */
+  public boolean lists(String collection) {
+    return collections().map(names -> names.contains(collection)).orElse(false);
+  }
+
+  /** Returns the lines of the log that contain the text. */
+  public List<String> logged(String text) {
+    return process.output().lines().filter(line -> line.contains(text)).toList();
   }
 
   @Override

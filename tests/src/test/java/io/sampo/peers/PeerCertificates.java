@@ -1,5 +1,6 @@
 package io.sampo.peers;
 
+import io.sampo.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -63,8 +64,7 @@ public record PeerCertificates(Path folder) {
   }
 
   private void request(String name) {
-    Programs.run(
-        folder,
+    run(
         "openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
             + " -subj /CN=%1$s -keyout %1$s.key -out %1$s.csr".formatted(name));
   }
@@ -85,8 +85,7 @@ public record PeerCertificates(Path folder) {
   }
 
   private void sign(String arguments, String end) {
-    Programs.run(
-        folder,
+    run(
         "openssl ca -config ca.cnf -batch -notext -startdate 20200101000000Z -enddate %s %s"
             .formatted(end, arguments));
   }
@@ -115,5 +114,9 @@ public record PeerCertificates(Path folder) {
 
   private Path fileOf(Peer peer) {
     return folder.resolve("peer-" + peer.number() + ".crt");
+  }
+
+  private void run(String command) {
+    Program.line(command).in(folder).succeed();
   }
 }

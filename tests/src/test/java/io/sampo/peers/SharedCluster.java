@@ -1,8 +1,6 @@
 package io.sampo.peers;
 
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Three peers that the tests of one JVM use in turn, because starting peers costs more than most
@@ -11,7 +9,6 @@ import java.util.Optional;
  */
 record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable {
   private static final int PEERS = 3;
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String UNUSED_KEY = "/cluster/metadata/keys/unused?wait=true";
 
   /** Creates the cluster without starting it. */
@@ -27,36 +24,14 @@ record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable
 
   /** Returns once all peers run, agree, can change metadata and have no collections. */
   void reset() {
-    if (PartitionProxy.isPossible()) {
-      cluster.network().heal();
-    }
-    for (var peer : cluster.peers()) {
-      if (peer.isPaused()) {
-        peer.resume();
-      } else if (!peer.isRunning()) {
-        peer.launch();
-      }
-    }
-    cluster.awaitAgreement(TIMEOUT);
+    cluster.revive();
     if (cluster.running().size() < PEERS) {
       throw new AssertionError("a peer of the shared cluster has exited");
     }
     // A ready peer may not reach the coordinator yet. On a busy machine, that can outlast the
     // default timeout of a test's first request.
-    for (var peer : cluster.peers()) {
-      cluster.awaitTrue(
-          "coordinator at " + peer,
-          TIMEOUT,
-          () -> peer.send("DELETE", UNUSED_KEY, Optional.empty(), TIMEOUT).isOk());
-    }
-    cluster.awaitTrue(
-        "empty cluster",
-        TIMEOUT,
-        () -> {
-          var names = cluster.awaitSameCollections();
-          names.forEach(name -> cluster.peer(0).drop(name, TIMEOUT));
-          return names.isEmpty();
-        });
+    cluster.awaitAll("coordinator", peer -> peer.delete(UNUSED_KEY).isOk());
+    cluster.dropCollections();
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.sampo.peers;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.apache.commons.io.function.Uncheck;
 
 /** A preloaded library that delays every sync of a peer, as a throttled volume does. */
 public record SlowSync(Path library) {
@@ -28,15 +28,9 @@ public record SlowSync(Path library) {
 
   /** Compiles the library in a folder, with {@code cc}. */
   public static SlowSync build(Path folder, Duration delay) {
-    try {
-      Files.writeString(folder.resolve("slow-sync.c"), SOURCE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    Programs.run(
-        folder,
-        "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c"
-            .formatted(delay.toMillis()));
+    Uncheck.run(() -> Files.writeString(folder.resolve("slow-sync.c"), SOURCE));
+    var command = "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c";
+    Program.line(command.formatted(delay.toMillis())).in(folder).succeed();
     return new SlowSync(folder.resolve("slow-sync.so").toAbsolutePath());
   }
 

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * An ext4 file system for one peer's storage, which tests can fill, freeze and make read-only. Its
@@ -149,11 +150,7 @@ public final class SmallDisk implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    try {
-      keeper.getOutputStream().close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> keeper.getOutputStream().close());
     keeper.onExit().join();
   }
 }

@@ -1,12 +1,10 @@
 package io.sampo.truth;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.harness.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +28,11 @@ public record DataSet(
     Float16Matrix queries,
     Map<String, JsonNode> filters,
     Optional<JsonNode> known) {
-  public static final ObjectMapper JSON = new ObjectMapper();
 
   public static DataSet read(Path folder) throws IOException {
     var filters = new LinkedHashMap<String, JsonNode>();
-    JSON.readTree(folder.resolve("filters.json").toFile())
+    Json.MAPPER
+        .readTree(folder.resolve("filters.json").toFile())
         .properties()
         .forEach(named -> filters.put(named.getKey(), named.getValue().get("filter")));
     var truth = folder.resolve("truth.json.gz");
@@ -57,11 +55,7 @@ public record DataSet(
 
   /** Returns a point's parsed payload. */
   public JsonNode payload(int id) {
-    try {
-      return JSON.readTree(payloads.get(id));
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Json.parse(payloads.get(id));
   }
 
   private static List<String> lines(Path file) throws IOException {
@@ -75,7 +69,7 @@ public record DataSet(
 
   private static JsonNode json(Path file) throws IOException {
     try (var in = new GZIPInputStream(Files.newInputStream(file))) {
-      return JSON.readTree(in);
+      return Json.MAPPER.readTree(in);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.truth;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
+import io.sampo.harness.Waits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /** Loads a data set over one protocol and compares the query results with the ground truth. */
 final class GroundTruthCheck {
@@ -36,7 +35,7 @@ final class GroundTruthCheck {
   record Line(String group, int asked, double worst, List<String> wrong) {}
 
   /** Creates and fills the collections. */
-  void load(ProtocolClient door) throws IOException {
+  void load(ProtocolClient door) {
     for (var place : DataSetCollection.values()) {
       door.create(place.name(door), place.metrics(), data.vectors().columns());
     }
@@ -56,7 +55,7 @@ final class GroundTruthCheck {
   }
 
   /** Runs all queries and returns one result per query group. */
-  List<Line> ask(ProtocolClient door) throws IOException {
+  List<Line> ask(ProtocolClient door) {
     var lines = new TreeMap<String, Line>();
     inParallel(task -> {
       for (var i = task; i < requests.size(); i += THREADS) {
@@ -78,7 +77,7 @@ final class GroundTruthCheck {
     return new Line(one.group, one.asked + other.asked, Math.max(one.worst, other.worst), wrong);
   }
 
-  private Line ask(ProtocolClient door, GroundTruthQuery request) throws IOException {
+  private Line ask(ProtocolClient door, GroundTruthQuery request) {
     var hits =
         door.search(
             DataSetCollection.of(request.metric()).name(door),
@@ -113,7 +112,7 @@ final class GroundTruthCheck {
     return new Line(request.group(), 1, worst, wrong);
   }
 
-  private Line counts(ProtocolClient door) throws IOException {
+  private Line counts(ProtocolClient door) {
     var wrong = new ArrayList<String>();
     for (var place : DataSetCollection.values()) {
       compare("all points", data.size(), door.count(place.name(door), Optional.empty()), wrong);
@@ -144,7 +143,7 @@ final class GroundTruthCheck {
   }
 
   /** Checks that a fixed random sample of points is retrieved exactly as it was stored. */
-  private Line sample(ProtocolClient door) throws IOException {
+  private Line sample(ProtocolClient door) {
     var ids = new Random(42).ints(0, data.size()).distinct();
     var picked = ids.limit(Math.min(SAMPLE, data.size() / 2)).boxed().toList();
     var wrong = new ArrayList<String>();
@@ -167,29 +166,10 @@ final class GroundTruthCheck {
     return new Line("(points)", picked.size(), 0, wrong);
   }
 
-  private interface Task {
-    void run(int number) throws IOException;
-  }
-
-  private static void inParallel(Task task) throws IOException {
-    try (var executor = Executors.newFixedThreadPool(THREADS)) {
-      var futures = new ArrayList<Future<?>>();
-      for (var number = 0; number < THREADS; number++) {
-        var own = number;
-        futures.add(
-            executor.submit(() -> {
-              task.run(own);
-              return null;
-            }));
-      }
-      for (var future : futures) {
-        future.get();
-      }
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(e);
-    }
+  private static void inParallel(IntConsumer task) {
+    IntStream.range(0, THREADS)
+        .mapToObj(number -> Waits.run(() -> task.accept(number)))
+        .toList()
+        .forEach(Waits::join);
   }
 }

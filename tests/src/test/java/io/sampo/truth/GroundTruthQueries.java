@@ -2,6 +2,7 @@ package io.sampo.truth;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class GroundTruthQueries {
 
   /** Returns a filter for points with the same {@code lexname} as this point. */
   private ObjectNode lexname(int point) {
-    var filter = DataSet.JSON.createObjectNode();
+    var filter = Json.object();
     var condition = filter.putArray("must").addObject().put("key", "lexname");
     condition.putObject("match").set("value", data.payload(point).get("lexname"));
     return filter;

@@ -8,10 +8,10 @@ import static io.qdrant.client.ValueFactory.value;
 import static io.qdrant.client.VectorFactory.vector;
 import static io.qdrant.client.VectorsFactory.namedVectors;
 import static io.qdrant.client.VectorsFactory.vectors;
+import static io.sampo.harness.GrpcClients.done;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Floats;
-import com.google.common.util.concurrent.ListenableFuture;
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Collections.Distance;
@@ -22,7 +22,7 @@ import io.qdrant.client.grpc.Points.QueryPoints;
 import io.qdrant.client.grpc.Points.SearchParams;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.qdrant.client.grpc.Points.Vector;
-import java.io.IOException;
+import io.sampo.harness.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 
 /** The gRPC implementation, built on the official Java client. */
 public final class GrpcProtocolClient implements ProtocolClient {
@@ -49,7 +48,7 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public void create(String collection, Set<Metric> metrics, int dimension) throws IOException {
+  public void create(String collection, Set<Metric> metrics, int dimension) {
     if (metrics.size() == 1) {
       done(client.createCollectionAsync(collection, params(metrics.iterator().next(), dimension)));
     } else {
@@ -68,8 +67,7 @@ public final class GrpcProtocolClient implements ProtocolClient {
 
   @Override
   public void store(
-      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload)
-      throws IOException {
+      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload) {
     var upsert = UpsertPoints.newBuilder().setCollectionName(collection).setWait(true);
     for (var id = from; id < to; id++) {
       var point = PointStruct.newBuilder().setId(id(id));
@@ -92,8 +90,8 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public List<Hit> search(String collection, Optional<String> vectorName, GroundTruthQuery request)
-      throws IOException {
+  public List<Hit> search(
+      String collection, Optional<String> vectorName, GroundTruthQuery request) {
     var query =
         QueryPoints.newBuilder()
             .setCollectionName(collection)
@@ -108,14 +106,14 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public long count(String collection, Optional<JsonNode> filter) throws IOException {
+  public long count(String collection, Optional<JsonNode> filter) {
     return done(
         client.countAsync(
             collection, filter.map(Filters::toGrpc).orElse(null), /* exact= */ true, LIMIT));
   }
 
   @Override
-  public List<RetrievedPoint> retrieve(String collection, List<Integer> ids) throws IOException {
+  public List<RetrievedPoint> retrieve(String collection, List<Integer> ids) {
     var points =
         done(
             client.retrieveAsync(
@@ -158,13 +156,13 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   private static JsonNode toJson(Map<String, Value> members) {
-    var object = DataSet.JSON.createObjectNode();
+    var object = Json.object();
     members.forEach((name, member) -> object.set(name, toJson(member)));
     return object;
   }
 
   private static JsonNode toJson(Value value) {
-    var nodes = DataSet.JSON.getNodeFactory();
+    var nodes = Json.MAPPER.getNodeFactory();
     return switch (value.getKindCase()) {
       case STRING_VALUE -> nodes.textNode(value.getStringValue());
       case BOOL_VALUE -> nodes.booleanNode(value.getBoolValue());
@@ -186,17 +184,6 @@ public final class GrpcProtocolClient implements ProtocolClient {
 
   private static String nameOf(Metric metric) {
     return metric.name().toLowerCase(Locale.ROOT);
-  }
-
-  private static <T> T done(ListenableFuture<T> response) throws IOException {
-    try {
-      return response.get();
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(e);
-    }
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.sampo.truth;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +20,7 @@ public interface ProtocolClient extends AutoCloseable {
   String name();
 
   /** Creates a collection with one vector per metric. A single vector is unnamed. */
-  void create(String collection, Set<Metric> metrics, int dimension) throws IOException;
+  void create(String collection, Set<Metric> metrics, int dimension);
 
   /**
    * Upserts points and waits until they are searchable.
@@ -29,18 +28,16 @@ public interface ProtocolClient extends AutoCloseable {
    * @param withPayload whether to include payloads
    */
   void store(
-      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload)
-      throws IOException;
+      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload);
 
   /** Runs an exact search. */
-  List<Hit> search(String collection, Optional<String> vectorName, GroundTruthQuery request)
-      throws IOException;
+  List<Hit> search(String collection, Optional<String> vectorName, GroundTruthQuery request);
 
   /** Counts the points that match the filter, or all points if there is none. */
-  long count(String collection, Optional<JsonNode> filter) throws IOException;
+  long count(String collection, Optional<JsonNode> filter);
 
   /** Retrieves points with their payload and unnamed vector. */
-  List<RetrievedPoint> retrieve(String collection, List<Integer> ids) throws IOException;
+  List<RetrievedPoint> retrieve(String collection, List<Integer> ids);
 
   @Override
   void close();

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import org.apache.commons.io.function.Uncheck;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /**
  * {@code ./dev compat truth --data DIR [--queries N] [--folder DIR]}: loads a data set into a
@@ -17,29 +20,21 @@ public final class TruthProgram {
   private static final int BATCH = 200;
   private static final int SHOWN = 3;
 
+  @Option(names = "--data", required = true)
+  private Path dataFolder = Path.of("");
+
+  @Option(names = "--folder")
+  private Optional<Path> serverFolder = Optional.empty();
+
+  @Option(names = "--queries")
+  private int perGroup = Integer.MAX_VALUE;
+
   private TruthProgram() {}
 
   public static void main(String[] arguments) throws IOException {
-    @Nullable Path folder = null;
-    @Nullable Path serverFolder = null;
-    var perGroup = Integer.MAX_VALUE;
-    for (var i = 0; i < arguments.length; i += 2) {
-      if (i + 1 == arguments.length) {
-        usage();
-      }
-      switch (arguments[i]) {
-        case "--data" -> folder = Path.of(arguments[i + 1]);
-        case "--folder" -> serverFolder = Path.of(arguments[i + 1]);
-        case "--queries" -> perGroup = Integer.parseInt(arguments[i + 1]);
-        default -> usage();
-      }
-    }
-    if (folder == null) {
-      usage();
-      return;
-    }
-    var data = DataSet.read(folder);
-    var requests = new GroundTruthQueries(data, perGroup).all();
+    var options = CommandLine.populateCommand(new TruthProgram(), arguments);
+    var data = DataSet.read(options.dataFolder);
+    var requests = new GroundTruthQueries(data, options.perGroup).all();
     System.out.printf(
         "%,d points of %d dimensions, %,d questions%n",
         data.size(), data.vectors().columns(), requests.size());
@@ -47,12 +42,13 @@ public final class TruthProgram {
         run(
             new GroundTruthCheck(data, requests, BATCH),
             data.size(),
-            serverFolder == null ? Files.createTempDirectory("sampo-truth") : serverFolder);
+            options.serverFolder.orElseGet(
+                () -> Uncheck.get(() -> Files.createTempDirectory("sampo-truth"))));
     System.out.println(wrong == 0 ? "all answers are true" : wrong + " answers are wrong");
     System.exit(wrong == 0 ? 0 : 1);
   }
 
-  private static int run(GroundTruthCheck check, int size, Path folder) throws IOException {
+  private static int run(GroundTruthCheck check, int size, Path folder) {
     System.out.println("server in " + folder);
     var wrong = 0;
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
@@ -81,16 +77,14 @@ public final class TruthProgram {
     return wrong;
   }
 
-  private static int report(String when, GroundTruthCheck check, SampoProcess server)
-      throws IOException {
+  private static int report(String when, GroundTruthCheck check, SampoProcess server) {
     try (var grpc = new GrpcProtocolClient(server.grpcPort());
         var rest = new RestProtocolClient(server.url())) {
       return report(when, check, List.of(grpc, rest));
     }
   }
 
-  private static int report(String when, GroundTruthCheck check, List<ProtocolClient> doors)
-      throws IOException {
+  private static int report(String when, GroundTruthCheck check, List<ProtocolClient> doors) {
     var wrong = 0;
     for (var door : doors) {
       System.out.printf("%n%s, %s%n", when, door.name());
@@ -104,10 +98,5 @@ public final class TruthProgram {
       }
     }
     return wrong;
-  }
-
-  private static void usage() {
-    System.err.println("usage: ./dev compat truth --data DIR [--queries N] [--folder DIR]");
-    System.exit(2);
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Patience;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,7 @@ final class AddressSteps {
     for (var machine : deployment.serving()) {
       scene.clients().readable(machine);
       // This makes the machine connect to every name.
-      machine.send("GET", "/cluster/telemetry?timeout=2", "");
+      machine.get("/cluster/telemetry?timeout=2");
     }
     scene.journal().note("correct the names");
     deployment.publishNames();
@@ -75,7 +75,7 @@ final class AddressSteps {
   private static void giveAllOneBootstrap(Scene scene) {
     var deployment = scene.deployment();
     Patience.LONG.require(
-        Kind.STUCK,
+        Breach.STUCK,
         "no peer says how the moved peers find each other",
         () ->
             deployment.machines().stream()

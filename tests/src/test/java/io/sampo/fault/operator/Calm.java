@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,24 +39,23 @@ record Calm(Duration length) implements RoundStep {
       // Creating and deleting a collection takes many syncs in a row, also of the Raft log.
       var change =
           switch (phase % 3) {
-            case 0 -> send(scene, "PUT", "{\"vectors\": {}, \"replication_factor\": 3}");
+            case 0 -> send(scene, "PUT", "{'vectors': {}, 'replication_factor': 3}");
             case 1 -> send(scene, "DELETE", "");
             default -> CompletableFuture.completedFuture(null);
           };
       long begin = System.nanoTime();
       while (!change.isDone() || System.nanoTime() - begin < PHASE.toNanos()) {
-        Patience.pause(POLL);
+        Waits.pause(POLL);
         scene.clients().requireNoViolation();
         scene.deployment().machines().forEach(Calm::requireHealthy);
       }
       change.join();
     }
-    scene.deployment().call("DELETE", SPARE, "");
+    scene.deployment().delete(SPARE);
   }
 
   private static CompletableFuture<?> send(Scene scene, String method, String body) {
-    return CompletableFuture.runAsync(
-        () -> scene.deployment().call(method, SPARE, body), Thread::startVirtualThread);
+    return Waits.run(() -> scene.deployment().call(method, SPARE, body));
   }
 
   /** Fails unless the delay is in effect, since the step would then prove nothing. */
@@ -75,17 +75,17 @@ record Calm(Duration length) implements RoundStep {
   private static void requireHealthy(Machine machine) {
     var readiness = machine.peer.get("/readyz");
     if (!readiness.isOk()) {
-      throw new Violation(Kind.CASCADE, machine + " is unready: " + readiness);
+      throw new Violation(Breach.CASCADE, machine + " is unready: " + readiness);
     }
     var findings = Findings.ofIssues(machine);
     if (!findings.peersWith(PeerFault.DISK_HUNG.cause()).isEmpty()) {
-      throw new Violation(Kind.CASCADE, machine + " reports " + findings);
+      throw new Violation(Breach.CASCADE, machine + " reports " + findings);
     }
     // The events keep a replica that was Dead only between two polls.
-    for (var event : machine.ask("GET", "/cluster/events", "").stream().toList()) {
+    for (var event : machine.get("/cluster/events").ifOk().stream().toList()) {
       for (var message : event.findValuesAsText("message")) {
         if (message.contains("Dead")) {
-          throw new Violation(Kind.CASCADE, machine + " reports: " + message);
+          throw new Violation(Breach.CASCADE, machine + " reports: " + message);
         }
       }
     }

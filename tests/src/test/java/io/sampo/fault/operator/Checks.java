@@ -1,8 +1,8 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.fault.operator.Violation.Kind;
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Patience;
 import io.sampo.peers.ClusterView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,17 +15,15 @@ import java.util.Set;
 final class Checks {
   private final Deployment deployment;
   private final Clients clients;
-  private final Cli cli;
 
   /** The acknowledged metadata keys. Only the peers of one cluster can all have them. */
   private final Set<String> marks = new HashSet<>();
 
   private int attempts;
 
-  Checks(Deployment deployment, Clients clients, Cli cli) {
+  Checks(Deployment deployment, Clients clients) {
     this.deployment = deployment;
     this.clients = clients;
-    this.cli = cli;
   }
 
   /** Requires complete reads, one cluster and a true status. Requests may fail. */
@@ -41,7 +39,7 @@ final class Checks {
       clients.readable(machine);
     }
     Patience.LONG.requireNo(
-        Kind.FALSE_STATUS,
+        Breach.FALSE_STATUS,
         () -> {
           clients.requireNoViolation();
           var serving = deployment.serving();
@@ -51,14 +49,14 @@ final class Checks {
 
   /** Requires that every peer has all points and metadata, and that both can be changed. */
   void afterRecovery() {
-    Patience.LONG.require(Kind.STUCK, "the metadata cannot be changed", this::mark);
+    Patience.LONG.require(Breach.STUCK, "the metadata cannot be changed", this::mark);
     requireOneCluster();
     requireSameMetadata();
     clients.setWriting(false);
     for (var machine : deployment.machines()) {
       for (var target : Target.values()) {
         Patience.LONG.require(
-            Kind.LOST,
+            Breach.LOST,
             "%s does not return all points of %s".formatted(machine, target),
             () -> clients.isComplete(machine, target));
       }
@@ -68,7 +66,7 @@ final class Checks {
     for (var target : Target.values()) {
       var through = deployment.machines().get(attempts++ % deployment.size());
       Patience.LONG.require(
-          Kind.STUCK,
+          Breach.STUCK,
           "%s cannot write to %s".formatted(through, target),
           () -> clients.write(through, target));
     }
@@ -77,7 +75,8 @@ final class Checks {
 
   /** Changes the metadata, and requires that every peer gets the change or becomes unready. */
   void requireCurrentMetadata(Machine through) {
-    Patience.LONG.require(Kind.UNAVAILABLE, "the metadata cannot be changed", () -> mark(through));
+    Patience.LONG.require(
+        Breach.UNAVAILABLE, "the metadata cannot be changed", () -> mark(through));
     requireOneCluster();
   }
 
@@ -91,19 +90,20 @@ final class Checks {
   private Set<String> missingMarks(Machine machine) {
     var missing = new HashSet<>(marks);
     machine
-        .ask("GET", Metadata.KEYS, "")
+        .get(Metadata.KEYS)
+        .ifOk()
         .ifPresent(keys -> keys.forEach(key -> missing.remove(key.asText())));
     return missing;
   }
 
   /** Requires that all peers come to show the same metadata. Every collection must be available. */
   void requireSameMetadata() {
-    Patience.LONG.requireNo(Kind.SPLIT, () -> Metadata.differenceAmong(deployment.machines()));
+    Patience.LONG.requireNo(Breach.SPLIT, () -> Metadata.differenceAmong(deployment.machines()));
   }
 
   /** Requires that a text of deleted payloads leaves every file of every volume. */
   void requireErased(String text) {
-    Patience.LONG.requireNo(Kind.NOT_ERASED, () -> tracesOf(text).or(() -> tracesOf(text)));
+    Patience.LONG.requireNo(Breach.NOT_ERASED, () -> tracesOf(text).or(() -> tracesOf(text)));
   }
 
   /** One search can miss a file that is renamed meanwhile, so the caller makes two. */
@@ -142,13 +142,13 @@ final class Checks {
   private boolean mark(Machine through) {
     var key = "mark-" + attempts++;
     return through.view().filter(view -> view.leader() != 0).isPresent()
-        && through.send("PUT", Metadata.KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()
+        && through.put(Metadata.KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()
         && marks.add(key);
   }
 
   private void requireOneCluster() {
     Patience.LONG.requireNo(
-        Kind.SPLIT,
+        Breach.SPLIT,
         () -> {
           clients.requireNoViolation();
           var byId = new HashMap<Long, Machine>();
@@ -172,7 +172,7 @@ final class Checks {
   }
 
   private Optional<String> untruthOf(Machine asked) {
-    var status = cli.run(asked, "status");
+    var status = asked.cli("status");
     var report = status.json();
     if (!report.has("health")) {
       return Optional.of("%s is ready, but has no status: %s".formatted(asked, status));

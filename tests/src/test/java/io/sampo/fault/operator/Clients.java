@@ -1,22 +1,18 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.fault.operator.Violation.Kind;
-import io.sampo.peers.RequestOutcome;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Workers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Adds points through every ready peer throughout a round, and requires each count and scroll that
@@ -27,7 +23,7 @@ final class Clients implements AutoCloseable {
   private static final String TIMEOUT = "?timeout=2";
 
   /** A write to a hung disk may outlast its timeout, and would keep all reads waiting here. */
-  private static final Duration WRITE_LIMIT = Duration.ofSeconds(2);
+  private static final Duration WRITE_LIMIT = Duration.ofSeconds(7);
 
   private static final List<Target> TARGETS = List.of(Target.values());
 
@@ -37,9 +33,7 @@ final class Clients implements AutoCloseable {
   private final Deployment deployment;
   private final PointLedger ledger = new PointLedger();
   private final ReentrantLock lock = new ReentrantLock(true);
-  private final AtomicReference<Throwable> failure = new AtomicReference<>();
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::work, "clients");
+  private final Workers workers = new Workers();
   private volatile boolean writing = true;
 
   /** Guarded by the lock. */
@@ -50,22 +44,16 @@ final class Clients implements AutoCloseable {
   }
 
   void start() {
-    thread.start();
+    workers.repeat(PAUSE, turn -> takeTurn((int) turn));
   }
 
-  private void work() {
-    try {
-      for (int turn = 0; !over.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS); turn++) {
-        var machines = deployment.machines();
-        var machine = machines.get(turn / TARGETS.size() % machines.size());
-        var target = TARGETS.get(turn % TARGETS.size());
-        if (machine.serves()) {
-          write(machine, target);
-          read(machine, target);
-        }
-      }
-    } catch (InterruptedException | RuntimeException | AssertionError e) {
-      failure.set(e);
+  private void takeTurn(int turn) {
+    var machines = deployment.machines();
+    var machine = machines.get(turn / TARGETS.size() % machines.size());
+    var target = TARGETS.get(turn % TARGETS.size());
+    if (machine.serves()) {
+      write(machine, target);
+      read(machine, target);
     }
   }
 
@@ -115,22 +103,14 @@ final class Clients implements AutoCloseable {
       if (!writing || cutOff.contains(through)) {
         return false;
       }
-      var ids = new ArrayList<Integer>();
-      while (ids.size() < BATCH) {
-        ids.add(ledger.newId());
-      }
-      var points =
-          ids.stream()
-              .map(id -> "{\"id\": %d, \"vector\": [1, %d]}".formatted(id, id))
-              .collect(Collectors.joining(", ", "\"points\": [", "]"));
+      int first = ledger.newIds(BATCH);
+      var points = Json.array(first, first + BATCH, "{'id': %1$d, 'vector': [1, %1$d]}"::formatted);
       var path = target.path() + "/points" + TIMEOUT + "&wait=true";
+      var result = through.within(WRITE_LIMIT).put(path, target.body("'points': " + points)).ifOk();
       boolean done =
-          through.send("PUT", path, target.body(points), WRITE_LIMIT)
-                  instanceof RequestOutcome.Responded given
-              && given.isOk()
-              && given.result().path("status").asText().equals("completed");
+          result.filter(it -> it.path("status").asText().equals("completed")).isPresent();
       if (done) {
-        ids.forEach(id -> ledger.acknowledge(target, id));
+        ledger.acknowledge(target, first, first + BATCH);
       }
       return done;
     });
@@ -140,17 +120,17 @@ final class Clients implements AutoCloseable {
   boolean read(Machine through, Target target) {
     return alone(() -> {
       var required = cutOff.contains(through) ? ledger.settled(target) : ledger.required(target);
-      var count = ask(through, target, "count", "\"exact\": true");
+      var count = ask(through, target, "count", "'exact': true");
       if (count.isPresent() && count.get().path("count").asInt() < required.cardinality()) {
         throw new Violation(
-            Kind.LOST,
+            Breach.LOST,
             "%s counts %s in %s, of %d acknowledged points"
                 .formatted(through, count.get().path("count"), target, required.cardinality()));
       }
       var missing = count.flatMap(_ -> missing(through, target, required));
       if (missing.isPresent() && !missing.get().isEmpty()) {
         throw new Violation(
-            Kind.LOST, "%s lacks the points %s of %s".formatted(through, missing.get(), target));
+            Breach.LOST, "%s lacks the points %s of %s".formatted(through, missing.get(), target));
       }
       return missing.isPresent();
     });
@@ -163,7 +143,7 @@ final class Clients implements AutoCloseable {
   }
 
   private static Optional<BitSet> missing(Machine through, Target target, BitSet expected) {
-    return ask(through, target, "scroll", "\"limit\": 100000, \"with_payload\": false")
+    return ask(through, target, "scroll", "'limit': 100000, 'with_payload': false")
         .map(page -> {
           page.path("points").forEach(point -> expected.clear(point.path("id").asInt()));
           return expected;
@@ -172,7 +152,7 @@ final class Clients implements AutoCloseable {
 
   private static Optional<JsonNode> ask(
       Machine through, Target target, String read, String members) {
-    return through.ask("POST", target.path() + "/points/" + read + TIMEOUT, target.body(members));
+    return through.post(target.path() + "/points/" + read + TIMEOUT, target.body(members)).ifOk();
   }
 
   /** Returns the targets that a machine can read. */
@@ -184,22 +164,11 @@ final class Clients implements AutoCloseable {
 
   /** Fails if a request in the background has found a violation. */
   void requireNoViolation() {
-    var found = failure.get();
-    if (found instanceof Violation violation) {
-      throw violation;
-    }
-    if (found != null) {
-      throw new IllegalStateException("the clients failed", found);
-    }
+    workers.requireNoFailure();
   }
 
   @Override
   public void close() {
-    over.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    workers.stop();
   }
 }

@@ -26,8 +26,8 @@ enum ClusterCommand {
   PROMOTE(
       "POST /collections/{}/shards/{}/replicas/promote",
       1,
-      draw -> draw.onShard("\"peer_id\": " + draw.holder())),
-  SALVAGE("POST /collections/{}/shards/{}/salvage", 1, draw -> draw.onShard("\"dry_run\": true")),
+      draw -> draw.onShard("'peer_id': " + draw.holder())),
+  SALVAGE("POST /collections/{}/shards/{}/salvage", 1, draw -> draw.onShard("'dry_run': true")),
   CLEAN_UP("POST /collections/{}/shards/{}/cleanup", 1, draw -> draw.onShard("")),
   COMPACT_LOG("POST /cluster/recover", 1, draw -> draw.route("")),
   REMOVE_PEER("DELETE /cluster/peer/{}", 2, CommandDraw::removal),

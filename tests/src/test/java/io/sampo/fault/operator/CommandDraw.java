@@ -1,7 +1,8 @@
 package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.ClusterCommand.Call;
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Layout;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +41,7 @@ record CommandDraw(
 
   /** Returns a peer that probably has a replica of the shard. */
   long holder() {
-    var holders = layout.replicas().stream().filter(replica -> replica.shard() == shard).toList();
+    var holders = layout.ofShard(shard);
     // The order of the members is the same in every run, unlike that of their ids.
     var ids =
         members.stream().filter(id -> holders.stream().anyMatch(it -> it.peer() == id)).toList();
@@ -48,13 +49,13 @@ record CommandDraw(
   }
 
   String replica() {
-    return "\"shard_id\": %d, \"peer_id\": %d".formatted(shard, holder());
+    return "'shard_id': %d, 'peer_id': %d".formatted(shard, holder());
   }
 
   /** Draws a transfer, which is a running one if there is any and {@code running} is set. */
   String transfer(boolean running) {
-    var method = ", \"method\": \"%s\"".formatted(dice.pick(METHODS));
-    var route = "\"shard_id\": %s, \"from_peer_id\": %s, \"to_peer_id\": %s";
+    var method = ", 'method': '%s'".formatted(dice.pick(METHODS));
+    var route = "'shard_id': %s, 'from_peer_id': %s, 'to_peer_id': %s";
     if (running && !layout.transfers().isEmpty()) {
       var one = dice.pick(layout.transfers());
       return route.formatted(one.path("shard_id"), one.path("from"), one.path("to")) + method;
@@ -68,33 +69,33 @@ record CommandDraw(
   }
 
   String spareKey() {
-    return "\"shard_key\": " + dice.pick(SPARE_KEYS);
+    return "'shard_key': " + dice.pick(SPARE_KEYS);
   }
 
   String newKey() {
-    return "\"shard_key\": %s, \"shards_number\": %d, \"replication_factor\": %d"
+    return "'shard_key': %s, 'shards_number': %d, 'replication_factor': %d"
             .formatted(dice.pick(ALL_KEYS), dice.between(1, 2), dice.between(1, 2))
-        + sometimes(", \"placement\": [" + peer() + "]")
-        + sometimes(", \"initial_state\": \"Partial\"");
+        + sometimes(", 'placement': [" + peer() + "]")
+        + sometimes(", 'initial_state': 'Partial'");
   }
 
   String twoKeys() {
-    return "\"from_shard_key\": %s, \"to_shard_key\": %s"
+    return "'from_shard_key': %s, 'to_shard_key': %s"
         .formatted(dice.pick(ALL_KEYS), dice.pick(ALL_KEYS));
   }
 
   String resharding() {
     return dice.pick(
             List.of(
-                "\"direction\": \"up\"",
-                "\"direction\": \"down\"",
-                "\"shard_number\": " + dice.between(0, MAX_SHARDS)))
-        + sometimes(", \"peer_id\": " + peer())
-        + (isKeyed() ? ", \"shard_key\": " + dice.pick(ALL_KEYS) : "");
+                "'direction': 'up'",
+                "'direction': 'down'",
+                "'shard_number': " + dice.between(0, MAX_SHARDS)))
+        + sometimes(", 'peer_id': " + peer())
+        + (isKeyed() ? ", 'shard_key': " + dice.pick(ALL_KEYS) : "");
   }
 
   String balanceMode() {
-    return "\"auto\": " + dice.pick(List.of("\"on\"", "\"off\"", "\"plan\"", "null"));
+    return "'auto': " + dice.pick(List.of("\"on\"", "\"off\"", "\"plan\"", "null"));
   }
 
   Call removal() {
@@ -133,7 +134,7 @@ record CommandDraw(
     return new Call(
         "POST",
         Layout.path(collection) + "?" + TIMEOUT,
-        "{\"%s\": {%s}}".formatted(command.text, members));
+        "{'%s': {%s}}".formatted(command.text, members));
   }
 
   Call onCollection(String members) {

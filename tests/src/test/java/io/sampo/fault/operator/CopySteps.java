@@ -1,17 +1,18 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Json;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
 import java.net.URI;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The steps about where copies are kept. Each works on a collection of its own, and deletes it. */
 final class CopySteps {
   static final String NAME = "copies";
   static final String PATH = "/collections/" + NAME;
-  private static final String KEY = "\"shard_key\": \"site\"";
+  private static final String KEY = "'shard_key': 'site'";
   private static final int POINTS = 60;
 
   private CopySteps() {}
@@ -25,14 +26,14 @@ final class CopySteps {
     boolean isExisting = scene.dice().oneIn(2);
     int shards = scene.dice().oneIn(3) ? 1 : 3;
     if (isExisting) {
-      createWithKey(scene, "\"shards_number\": 1");
+      createWithKey(scene, "'shards_number': 1");
     }
     var listener = addListener(scene);
     long id = listener.id().orElseThrow();
     if (isExisting) {
       replicateTo(scene, id);
     } else {
-      createWithKey(scene, "\"shards_number\": 1");
+      createWithKey(scene, "'shards_number': 1");
     }
     awaitListenerReplicas(scene, id, 1);
     boolean isDown = scene.dice().oneIn(2);
@@ -48,7 +49,7 @@ final class CopySteps {
     }
     awaitListenerReplicas(scene, id, shards);
     restore(scene, takeSnapshots(scene, List.of(listener)));
-    deployment.call("DELETE", PATH, "");
+    deployment.delete(PATH);
     MemberSteps.drain(scene, listener);
   }
 
@@ -60,13 +61,14 @@ final class CopySteps {
     listener.bootstrapFrom(normal);
     scene.start(listener);
     Patience.LONG.require(
-        Kind.STUCK,
+        Breach.STUCK,
         listener + " does not become a listener",
         () ->
             listener.serves()
                 && listener.view().isPresent()
                 && deployment
-                    .call(normal, "GET", "/cluster/overview", "")
+                    .through(normal)
+                    .read("/cluster/overview")
                     .findValuesAsText("listener")
                     .contains("true"));
     return listener;
@@ -74,23 +76,17 @@ final class CopySteps {
 
   private static void replicateTo(Scene scene, long peer) {
     var deployment = scene.deployment();
-    var source = Layout.of(deployment.call("GET", Layout.path(NAME), "")).replicas().getFirst();
-    deployment.call(
-        "POST",
-        Layout.path(NAME),
-        "{\"replicate_shard\": {\"shard_id\": %d, \"from_peer_id\": %d, \"to_peer_id\": %d}}"
-            .formatted(source.shard(), source.peer(), peer));
+    var source = deployment.layout(NAME).replicas().getFirst();
+    deployment.send(Layout.command(NAME, "replicate_shard", source.to(peer)));
   }
 
   static void awaitListenerReplicas(Scene scene, long peer, int shards) {
     awaitLayout(
         scene,
-        Kind.LOST,
+        Breach.LOST,
         "the listener lacks some of %d shards".formatted(shards),
         layout ->
-            layout.replicas().stream()
-                    .filter(replica -> replica.peer() == peer && replica.state().equals("Listener"))
-                    .count()
+            layout.on(peer).stream().filter(replica -> replica.state().equals("Listener")).count()
                 == shards);
   }
 
@@ -98,65 +94,57 @@ final class CopySteps {
   static void placeKey(Scene scene) {
     var deployment = scene.deployment();
     long id = scene.anyMachine().id().orElseThrow();
-    createWithKey(scene, "\"shards_number\": 3, \"placement\": [%d]".formatted(id));
+    createWithKey(scene, "'shards_number': 3, 'placement': [%d]".formatted(id));
     fill(scene, 0);
     scene.restart(scene.anyMachine());
     reshard(scene, 5);
-    var plan = deployment.call("GET", "/cluster/plan", "");
-    var layout = Layout.of(deployment.call("GET", Layout.path(NAME), ""));
+    var plan = deployment.read("/cluster/plan");
+    var layout = deployment.layout(NAME);
     if (plan.findValuesAsText("collection").contains(NAME)
         || layout.replicas().stream().anyMatch(replica -> replica.peer() != id)) {
       throw new Violation(
-          Kind.MISPLACED, "the key was placed on %d: %s, %s".formatted(id, layout, plan));
+          Breach.MISPLACED, "the key was placed on %d: %s, %s".formatted(id, layout, plan));
     }
     requireAllPoints(scene);
-    deployment.call("DELETE", PATH, "");
+    deployment.delete(PATH);
   }
 
   /** Restores a shard key that is spread over all peers from their snapshots. */
   static void restoreSnapshots(Scene scene) {
-    createWithKey(scene, "\"shards_number\": " + scene.deployment().size());
+    createWithKey(scene, "'shards_number': " + scene.deployment().size());
     fill(scene, 0);
     restore(scene, takeSnapshots(scene, scene.dice().shuffled(scene.deployment().machines())));
-    scene.deployment().call("DELETE", PATH, "");
+    scene.deployment().delete(PATH);
   }
 
   /** Drops a key first, so that a restored copy of the collection has other shard ids. */
   static void createWithKey(Scene scene, String settings) {
     var deployment = scene.deployment();
-    deployment.call(
-        "PUT",
-        PATH + "?timeout=50",
-        "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"sharding_method\": \"custom\"}");
-    deployment.call("PUT", PATH + "/shards?timeout=50", "{\"shard_key\": 0, \"shards_number\": 1}");
-    deployment.call("POST", PATH + "/shards/delete?timeout=50", "{\"shard_key\": 0}");
+    deployment.create(NAME, "'sharding_method': 'custom'");
+    deployment.call("PUT", PATH + "/shards?timeout=50", "{'shard_key': 0, 'shards_number': 1}");
+    deployment.call("POST", PATH + "/shards/delete?timeout=50", "{'shard_key': 0}");
     deployment.call("PUT", PATH + "/shards?timeout=50", "{%s, %s}".formatted(KEY, settings));
   }
 
   static void fill(Scene scene, int firstId) {
-    var points =
-        IntStream.range(firstId, firstId + POINTS)
-            .mapToObj("{\"id\": %d, \"vector\": [1, 2]}"::formatted)
-            .collect(Collectors.joining(", "));
-    scene
-        .deployment()
-        .call("PUT", PATH + "/points?wait=true", "{%s, \"points\": [%s]}".formatted(KEY, points));
+    var points = Json.array(firstId, firstId + POINTS, "{'id': %d, 'vector': [1, 2]}"::formatted);
+    scene.deployment().put(PATH + "/points?wait=true", "{%s, 'points': %s}".formatted(KEY, points));
   }
 
   private static void reshard(Scene scene, int shards) {
-    var start = "{\"start_resharding\": {%s, \"shard_number\": %d}}".formatted(KEY, shards);
+    var start = "{'start_resharding': {%s, 'shard_number': %d}}".formatted(KEY, shards);
     Predicate<Layout> hasStarted = layout -> layout.isChanging() || layout.shards() == shards;
     Patience.LONG.require(
-        Kind.STUCK,
+        Breach.STUCK,
         "the resharding does not start",
         () ->
             scene.deployment().serving().stream()
                 .anyMatch(machine ->
                     Layout.read(machine, NAME).filter(hasStarted).isPresent()
-                        || machine.send("POST", Layout.path(NAME), start).isOk()));
+                        || machine.post(Layout.path(NAME), start).isOk()));
     awaitLayout(
         scene,
-        Kind.STUCK,
+        Breach.STUCK,
         "the resharding does not end",
         layout -> !layout.isChanging() && layout.shards() == shards);
   }
@@ -165,7 +153,7 @@ final class CopySteps {
     var deployment = scene.deployment();
     return sources.stream()
         .map(source ->
-            deployment.call(source, "POST", PATH + "/snapshots", "").path("name").asText())
+            deployment.through(source).call("POST", PATH + "/snapshots", "").path("name").asText())
         .map(name -> deployment.snapshots().resolve(NAME).resolve(name).toUri())
         .toList();
   }
@@ -173,30 +161,31 @@ final class CopySteps {
   /** Restores the snapshots into a new collection, and then again over later points. */
   static void restore(Scene scene, List<URI> locations) {
     var deployment = scene.deployment();
-    deployment.call("DELETE", PATH, "");
+    deployment.delete(PATH);
     for (int pass = 0; pass < 2; pass++) {
       if (pass > 0) {
         fill(scene, POINTS);
       }
       for (var location : scene.dice().shuffled(locations)) {
-        deployment.call(
-            scene.anyMachine(),
-            "PUT",
-            PATH + "/snapshots/recover",
-            "{\"location\": \"%s\", \"priority\": \"snapshot\"}".formatted(location));
+        deployment
+            .through(scene.anyMachine())
+            .call(
+                "PUT",
+                PATH + "/snapshots/recover",
+                "{'location': '%s', 'priority': 'snapshot'}".formatted(location));
       }
       requireAllPoints(scene);
     }
   }
 
   static void requireAllPoints(Scene scene) {
-    var count = scene.deployment().call("POST", PATH + "/points/count", "{\"exact\": true}");
+    var count = scene.deployment().call("POST", PATH + "/points/count", "{'exact': true}");
     if (count.path("count").asInt() != POINTS) {
-      throw new Violation(Kind.LOST, "%s has %s instead of %d".formatted(NAME, count, POINTS));
+      throw new Violation(Breach.LOST, "%s has %s instead of %d".formatted(NAME, count, POINTS));
     }
   }
 
-  static void awaitLayout(Scene scene, Kind kind, String otherwise, Predicate<Layout> condition) {
+  static void awaitLayout(Scene scene, Breach kind, String otherwise, Predicate<Layout> condition) {
     Patience.LONG.requireNo(
         kind,
         () ->

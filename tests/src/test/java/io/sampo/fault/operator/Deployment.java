@@ -1,14 +1,17 @@
 package io.sampo.fault.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.peers.Fault;
 import io.sampo.peers.HostsFile;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.PeerCertificates;
-import io.sampo.peers.RequestOutcome;
 import io.sampo.peers.SlowSync;
 import io.sampo.peers.SmallDisk;
 import java.nio.file.Path;
@@ -25,7 +28,7 @@ import java.util.stream.Collectors;
  * The machines of a round. Like containers, they share their port numbers, and each has a host name
  * and an address of its own, so that one can take another's place.
  */
-final class Deployment implements AutoCloseable {
+final class Deployment implements Rest, AutoCloseable {
   static final Duration GRACE = Duration.ofSeconds(8);
   static final String API_KEY = "the-key-of-the-cluster";
 
@@ -61,9 +64,6 @@ final class Deployment implements AutoCloseable {
     this.certificates =
         ifNeeded(Equipment.TLS, () -> PeerCertificates.create(folder.resolve("tls")));
     this.slowSync = ifNeeded(Equipment.SLOW_SYNC, () -> SlowSync.build(folder, Calm.SYNC_DELAY));
-    if (plan.needs(Equipment.API_KEY)) {
-      System.setProperty(RequestOutcome.API_KEY_PROPERTY, API_KEY);
-    }
   }
 
   private <T> Optional<T> ifNeeded(Equipment equipment, Supplier<T> factory) {
@@ -100,7 +100,7 @@ final class Deployment implements AutoCloseable {
       peer.set("cluster.recovery.grace_s", Long.toString(GRACE.toSeconds()));
     }
     if (plan.needs(Equipment.API_KEY)) {
-      peer.set("service.api_key", API_KEY);
+      peer.requireKey(API_KEY);
     }
     if (plan.needs(Equipment.DISKS)) {
       peer.installDisk(SmallDisk.DEFAULT_SIZE);
@@ -173,7 +173,7 @@ final class Deployment implements AutoCloseable {
   /** Waits until the machine responds or has exited. */
   void awaitListening(Machine machine) {
     Patience.LONG.require(
-        Kind.STUCK,
+        Breach.STUCK,
         machine + " neither listens nor exits",
         () -> !machine.isRunning() || machine.peer.get("/livez").isOk());
   }
@@ -223,45 +223,60 @@ final class Deployment implements AutoCloseable {
         .findFirst();
   }
 
-  /** Repeats a request until it succeeds on a serving machine, and returns its result. */
-  JsonNode call(String method, String path, String body) {
-    return call(this::serving, method, path, body);
+  /** Creates a collection of two dimensions, with further members of the request. */
+  void create(String collection, String settings) {
+    var body = "{'vectors': {'size': 2, 'distance': 'Dot'}, %s}".formatted(settings);
+    put("/collections/" + collection + "?timeout=50", body);
   }
 
-  JsonNode call(Machine asked, String method, String path, String body) {
-    return call(() -> List.of(asked), method, path, body);
+  void drop(String collection) {
+    delete("/collections/" + collection + "?timeout=50");
   }
 
-  private JsonNode call(Supplier<List<Machine>> asked, String method, String path, String body) {
-    var results = new ArrayList<JsonNode>();
+  Layout layout(String collection) {
+    return Layout.of(read(Layout.path(collection)));
+  }
+
+  /** Injects a fault, and returns an action that heals it. */
+  Runnable begin(Fault fault, Machine machine, Dice dice) {
+    return fault.begin(cluster, machine.peer, dice);
+  }
+
+  /** Repeats a request until it succeeds on a serving machine. */
+  @Override
+  public Response send(Request request) {
+    return insist(this::serving, request);
+  }
+
+  /** Returns a client that repeats a request until it succeeds on this machine. */
+  Rest through(Machine asked) {
+    return request -> insist(() -> List.of(asked), request);
+  }
+
+  private static Response insist(Supplier<List<Machine>> asked, Request request) {
+    var successes = new ArrayList<Response>();
     var hasFailedOtherwise = new AtomicBoolean();
     Patience.LONG.requireNo(
-        Kind.STUCK,
+        Breach.STUCK,
         () -> {
           var outcome = "no peer is ready";
           for (var machine : asked.get()) {
-            var response = machine.send(method, path, body);
-            if (response instanceof RequestOutcome.Responded given && given.isOk()) {
-              results.add(given.result());
-              return Optional.empty();
-            }
+            var response = machine.send(request);
             // An earlier attempt that got no result may have created the object all the same.
-            if (!existsAlready(response)) {
-              hasFailedOtherwise.set(true);
-            } else if (hasFailedOtherwise.get() && method.equals("PUT")) {
-              results.add(BooleanNode.TRUE);
+            boolean exists = response.text().contains("already exists");
+            if (response.isOk()
+                || (exists && hasFailedOtherwise.get() && request.method().equals("PUT"))) {
+              successes.add(
+                  response.isOk() ? response : new Response(request, 200, "{\"result\":true}"));
               return Optional.empty();
             }
+            hasFailedOtherwise.compareAndSet(false, !exists);
             outcome = response.toString();
           }
-          return Optional.of("%s %s fails: %s".formatted(method, path, outcome));
+          return Optional.of(
+              "%s %s fails: %s".formatted(request.method(), request.target(), outcome));
         });
-    return results.getFirst();
-  }
-
-  private static boolean existsAlready(RequestOutcome response) {
-    return response instanceof RequestOutcome.Responded given
-        && given.text().contains("already exists");
+    return successes.getFirst();
   }
 
   String state() {
@@ -272,8 +287,5 @@ final class Deployment implements AutoCloseable {
   public void close() {
     cluster.close();
     links.ifPresent(Links::close);
-    if (plan.needs(Equipment.API_KEY)) {
-      System.clearProperty(RequestOutcome.API_KEY_PROPERTY);
-    }
   }
 }

@@ -11,7 +11,7 @@ record Findings(List<JsonNode> problems) {
   /** Reads {@code GET /issues}, and finds nothing if that fails. */
   static Findings ofIssues(Machine asked) {
     return new Findings(
-        asked.ask("GET", "/issues", "").stream()
+        asked.get("/issues").ifOk().stream()
             .flatMap(result -> result.path("issues").valueStream())
             .toList());
   }

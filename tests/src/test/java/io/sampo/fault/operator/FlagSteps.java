@@ -49,14 +49,15 @@ final class FlagSteps {
   /** Restarts a peer with a snapshot, which may overwrite only points that have not changed. */
   static void leaveSnapshot(Scene scene) {
     var target = Target.REPLICATED;
-    var layout = Layout.of(scene.deployment().call("GET", Layout.path(target.collection), ""));
+    var layout = scene.deployment().layout(target.collection);
     var machine = scene.deployment().withId(layout.replicas().getFirst().peer()).orElseThrow();
     boolean ofNode = scene.dice().oneIn(2);
     var folder = scene.deployment().snapshots().resolve(ofNode ? "" : target.collection);
     var name =
         scene
             .deployment()
-            .call(machine, "POST", (ofNode ? "" : target.path()) + "/snapshots?wait=true", "");
+            .through(machine)
+            .call("POST", (ofNode ? "" : target.path()) + "/snapshots?wait=true", "");
     var file = folder.resolve(name.path("name").asText()).toString();
     scene.stop(machine);
     if (ofNode) {

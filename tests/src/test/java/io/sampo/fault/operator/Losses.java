@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Json;
+import io.sampo.harness.Violation;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -33,8 +34,7 @@ final class Losses {
     var ids = victims.stream().map(victim -> victim.id().orElseThrow()).toList();
     var collections =
         Target.COLLECTIONS.stream()
-            .filter(name ->
-                !Layout.of(deployment.call("GET", Layout.path(name), "")).survivesLossOf(ids))
+            .filter(name -> !deployment.layout(name).survivesLossOf(ids))
             .toList();
     journal.note("%s have the only replica of a shard of %s", victims, collections);
     expectLossOf(collections);
@@ -47,7 +47,7 @@ final class Losses {
       clients.update(ledger ->
           List.of(Target.values())
               .forEach(target -> backedUp.put(target, ledger.acknowledged(target))));
-      var names = "{\"collections\": [\"%s\"]}".formatted(String.join("\", \"", exposed));
+      var names = Json.object("collections", exposed).toString();
       backup = deployment.call("POST", "/backups?wait=true", names).path("name").asText();
     }
   }
@@ -60,14 +60,14 @@ final class Losses {
   void giveUp(String collection, String reason) {
     if (!mayLose(collection)) {
       throw new Violation(
-          Kind.LOST,
+          Breach.LOST,
           "every shard of %s had an in-sync replica on a surviving volume, but: %s"
               .formatted(collection, reason));
     }
     journal.note("delete %s, because: %s", collection, reason);
     clients.setWriting(false);
     clients.forfeit(collection);
-    deployment.call("DELETE", "/collections/" + collection + "?timeout=50", "");
+    deployment.drop(collection);
     deleted.add(collection);
   }
 
@@ -77,10 +77,8 @@ final class Losses {
       return false;
     }
     journal.note("restore %s from %s", deleted, backup);
-    deployment.call(
-        "POST",
-        "/backups/" + backup + "/restore?wait=true",
-        "{\"collections\": [\"%s\"]}".formatted(String.join("\", \"", deleted)));
+    var names = Json.object("collections", deleted).toString();
+    deployment.post("/backups/" + backup + "/restore?wait=true", names);
     clients.update(ledger ->
         backedUp.forEach((target, ids) -> {
           if (deleted.contains(target.collection)) {

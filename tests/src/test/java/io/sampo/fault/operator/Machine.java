@@ -1,9 +1,12 @@
 package io.sampo.fault.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Program;
+import io.sampo.harness.Request;
+import io.sampo.harness.Response;
+import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import io.sampo.peers.ClusterView;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -17,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * A peer as its operator knows it: a name, an IP address, a volume and a start script. The round's
  * thread changes it; any thread may send requests.
  */
-final class Machine {
-  private static final Duration REQUEST_LIMIT = Duration.ofMinutes(1);
+final class Machine implements Rest {
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(65);
   private static final int LAST_LINES = 8;
 
   final Peer peer;
@@ -109,12 +112,7 @@ final class Machine {
   }
 
   private void copyVolumeTo(Volume copy) {
-    peer.pause();
-    try {
-      volume().copyTo(copy);
-    } finally {
-      peer.resume();
-    }
+    peer.copyWhilePaused(volume().folder(), copy.folder());
   }
 
   /** Exchanges the volumes, and with them any configured peer ids. */
@@ -216,17 +214,23 @@ final class Machine {
     return filesAtStart.equals(volume().replicaFiles());
   }
 
-  /** Sends a request. An empty body is omitted. */
-  RequestOutcome send(String method, String path, String body) {
-    return send(method, path, body, REQUEST_LIMIT);
+  @Override
+  public Response send(Request request) {
+    var response = peer.within(REQUEST_LIMIT).send(request);
+    if (!response.isOk()) {
+      errors.putIfAbsent(
+          response.status(),
+          "%s %s with %s".formatted(request.method(), request.target(), response));
+    }
+    return response;
   }
 
-  RequestOutcome send(String method, String path, String body, Duration limit) {
-    var outcome = peer.send(method, path, Optional.of(body).filter(text -> !text.isEmpty()), limit);
-    if (outcome instanceof RequestOutcome.Responded given && !given.isOk()) {
-      errors.putIfAbsent(given.status(), "%s %s with %s".formatted(method, path, given));
-    }
-    return outcome;
+  /** Runs a command against it, with {@code --json}. Its words are separated by spaces. */
+  Program.Result cli(String command) {
+    return peer.cli(List.of((command + " --json --url " + peer.process().url()).split(" ")))
+        .apart()
+        .within(Waits.LIMIT)
+        .run();
   }
 
   /** Describes the first request since {@link #forgetErrors} that failed with a status. */
@@ -236,13 +240,6 @@ final class Machine {
 
   void forgetErrors() {
     errors.clear();
-  }
-
-  /** Returns the result of a request, or empty if it fails. */
-  Optional<JsonNode> ask(String method, String path, String body) {
-    return send(method, path, body) instanceof RequestOutcome.Responded given && given.isOk()
-        ? Optional.of(given.result())
-        : Optional.empty();
   }
 
   @Override

@@ -3,7 +3,9 @@ package io.sampo.fault.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Json;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Waits;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.RestClient;
@@ -17,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +39,7 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
 
   /** Enough points that a write reaches every shard. */
   private static final String POINTS =
-      IntStream.range(0, 24)
-          .mapToObj("{\"id\": %d, \"vector\": [1, 2]}"::formatted)
-          .collect(Collectors.joining(", ", "{\"points\": [", "]}"));
+      Json.points(0, 24, "{'id': %d, 'vector': [1, 2]}"::formatted);
 
   /** Covers what follows a fault that is named at once, such as an election. */
   private static final Duration MIN_LENGTH = Duration.ofSeconds(8);
@@ -65,12 +64,12 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
   void run(Scene scene) {
     scene.clients().setWriting(false);
     createIfAbsent(scene, PLAIN, "{}");
-    createIfAbsent(scene, LINEARIZABLE, "{\"sampo_consistency\": \"linearizable\"}");
+    createIfAbsent(scene, LINEARIZABLE, "{'sampo_consistency': 'linearizable'}");
     var sickness = new Sickness(scene, injection.fault(), injection.victim().find(scene));
     var roles = rolesOf(scene, sickness.sick);
     var columns =
         List.of(
-            probe(sickness, "POST", PLAIN + "/points/query", "{\"query\": [1, 2]}"),
+            probe(sickness, "POST", PLAIN + "/points/query", "{'query': [1, 2]}"),
             probe(sickness, "PUT", PLAIN + "/points?wait=true", POINTS),
             probe(sickness, "PUT", LINEARIZABLE + "/points?wait=true", POINTS));
     var probes = columns.stream().flatMap(List::stream).toList();
@@ -92,10 +91,10 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
   private static Optional<Duration> measure(Sickness sickness, List<WaitProbe> probes) {
     long from = System.nanoTime();
     var named = awaitNamed(sickness, from);
-    Patience.pause(Duration.ofNanos(Math.max(0, from + MIN_LENGTH.toNanos() - System.nanoTime())));
+    Waits.pause(Duration.ofNanos(Math.max(0, from + MIN_LENGTH.toNanos() - System.nanoTime())));
     long end = System.nanoTime();
     Patience.LONG.require(
-        Kind.UNAVAILABLE,
+        Breach.UNAVAILABLE,
         "requests through the healthy peers fail",
         () -> probes.stream().allMatch(probe -> probe.hasSucceededSince(end)));
     return named;
@@ -108,9 +107,9 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
     try (var client = new RestClient(url, key, Optional.empty(), Optional.empty(), NAMING_LIMIT)) {
       while (System.nanoTime() - fromNanos < NAMING_LIMIT.toNanos()) {
         if (sickness.missingIn(status(client)).isEmpty()) {
-          return Optional.of(Duration.ofNanos(System.nanoTime() - fromNanos));
+          return Optional.of(Waits.since(fromNanos));
         }
-        Patience.pause(POLL);
+        Waits.pause(POLL);
       }
       return Optional.empty();
     }
@@ -127,7 +126,7 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
 
   private static void createIfAbsent(Scene scene, String path, String metadata) {
     var deployment = scene.deployment();
-    if (!deployment.call("GET", path + "/exists", "").path("exists").asBoolean()) {
+    if (!deployment.read(path + "/exists").path("exists").asBoolean()) {
       deployment.call(
           "PUT",
           path + "?timeout=50",
@@ -136,7 +135,9 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
            "write_consistency_factor": 2, "metadata": %s}\
           """
               .formatted(metadata));
-      deployment.machines().forEach(it -> deployment.call(it, "PUT", path + "/points", POINTS));
+      deployment
+          .machines()
+          .forEach(it -> deployment.through(it).call("PUT", path + "/points", POINTS));
     }
   }
 
@@ -152,7 +153,7 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
 
   private static List<WaitProbe> probe(Sickness sickness, String method, String path, String body) {
     return sickness.healthy.stream()
-        .map(machine -> WaitProbe.start(() -> machine.send(method, path, body).isOk()))
+        .map(machine -> new WaitProbe(() -> machine.send(method, path, body).isOk()))
         .toList();
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -48,7 +49,7 @@ final class MemberSteps {
     var path = "/cluster/peer/%d?drain=true&timeout=".formatted(leaving.id().orElseThrow());
     scene.journal().note("drain %s; the leader is %s", leaving, scene.deployment().leader());
     if (scene.dice().oneIn(3)) {
-      asked.send("DELETE", path + 1, "");
+      asked.delete(path + 1);
       var killed = scene.anyMachine();
       // With it, a peer that has already left would join again.
       leaving.unset(StartFlag.BOOTSTRAP);
@@ -56,10 +57,10 @@ final class MemberSteps {
       scene.start(killed);
     }
     Patience.LONG.requireNo(
-        Kind.STUCK,
+        Breach.STUCK,
         () -> {
           scene.clients().requireNoViolation();
-          return asked.ask("DELETE", path + 5, "").filter(done -> done.asBoolean()).isPresent()
+          return asked.delete(path + 5).ifOk().filter(done -> done.asBoolean()).isPresent()
               ? Optional.empty()
               : Optional.of("the drain of %s does not end on %s".formatted(leaving, asked));
         });
@@ -71,7 +72,7 @@ final class MemberSteps {
     var removed = scene.anyMachine();
     scene.losses().expect(List.of(removed));
     var path = "/cluster/peer/%d?force=true".formatted(removed.id().orElseThrow());
-    var outcome = scene.anyMachine().send("DELETE", path, "");
+    var outcome = scene.anyMachine().delete(path);
     scene.journal().note("remove %s by force: %s", removed, outcome);
     scene.check();
   }
@@ -106,10 +107,14 @@ final class MemberSteps {
 
   private static long position(Scene scene, Machine survivor) {
     var report =
-        scene.cli().run(List.of("inspect", survivor.volume().folder().toString(), "--json"));
+        survivor
+            .peer
+            .cli(List.of("inspect", survivor.volume().folder().toString(), "--json"))
+            .apart()
+            .run();
     scene.journal().note("sampo inspect on %s: %s", survivor, report);
     if (!report.json().has("position")) {
-      throw new Violation(Kind.STUCK, "%s has no known position: %s".formatted(survivor, report));
+      throw new Violation(Breach.STUCK, "%s has no known position: %s".formatted(survivor, report));
     }
     return report.json().path("position").asLong();
   }

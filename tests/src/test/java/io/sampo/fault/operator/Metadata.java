@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Layout;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,8 @@ record Metadata(Map<String, Object> parts) {
 
   private static JsonNode get(Machine asked, String path) {
     return asked
-        .ask("GET", path, "")
+        .get(path)
+        .ifOk()
         .orElseThrow(() -> new Unreadable("GET %s fails on %s".formatted(path, asked)));
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,24 +13,21 @@ final class Moves {
   static void start(Scene scene, String collection, Layout.Replica replica, Machine target) {
     var outcome =
         target.send(
-            "POST",
-            Layout.path(collection),
-            "{\"move_shard\": {\"shard_id\": %d, \"from_peer_id\": %d, \"to_peer_id\": %d}}"
-                .formatted(replica.shard(), replica.peer(), target.id().orElseThrow()));
+            Layout.command(collection, "move_shard", replica.to(target.id().orElseThrow())));
     scene.journal().note("move %s of %s to %s: %s", replica, collection, target, outcome);
   }
 
   /** Waits until every peer sees all replicas in sync and no transfer, and returns that layout. */
   static Layout awaitRest(Scene scene, String collection) {
     Patience.LONG.requireNo(
-        Kind.STUCK,
+        Breach.STUCK,
         () ->
             scene.deployment().machines().stream()
                 .map(machine -> Layout.read(machine, collection))
                 .filter(layout -> layout.filter(Layout::isSettled).isEmpty())
                 .map(layout -> "%s does not come to rest: %s".formatted(collection, layout))
                 .findFirst());
-    return Layout.of(scene.deployment().call("GET", Layout.path(collection), ""));
+    return scene.deployment().layout(collection);
   }
 
   /** Moves away the shards of which a machine has the only replica. */
@@ -38,7 +36,7 @@ final class Moves {
     var target = scene.anyOther(machine);
     for (var collection : Target.COLLECTIONS) {
       Patience.LONG.requireNo(
-          Kind.STUCK,
+          Breach.STUCK,
           () -> {
             var layout = awaitRest(scene, collection);
             var sole =

@@ -1,14 +1,15 @@
 package io.sampo.fault.operator;
 
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import io.sampo.peers.LocalCluster;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * One round on a cluster of its own: clients write and read during each {@link RoundStep}, after
@@ -24,7 +25,6 @@ public final class OperatorRound {
   private final Journal journal;
   private final Deployment deployment;
   private final Clients clients;
-  private final Cli cli;
   private final Checks checks;
   private String doing = "formation";
 
@@ -56,18 +56,17 @@ public final class OperatorRound {
     this.journal = new Journal(folder.resolve(JOURNAL));
     this.deployment = new Deployment(plan, folder, journal);
     this.clients = new Clients(deployment);
-    this.cli = new Cli(folder);
-    this.checks = new Checks(deployment, clients, cli);
+    this.checks = new Checks(deployment, clients);
   }
 
   /** Runs a round in a new folder, which it deletes unless there is a violation. */
-  public static Report run(RoundPlan plan, Path folder) throws IOException {
+  public static Report run(RoundPlan plan, Path folder) {
     long from = System.nanoTime();
-    var violation = new OperatorRound(plan, Files.createDirectory(folder)).run();
+    var violation = new OperatorRound(plan, Uncheck.get(() -> Files.createDirectory(folder))).run();
     if (violation.isEmpty()) {
       LocalCluster.delete(folder);
     }
-    return new Report(plan, Duration.ofNanos(System.nanoTime() - from), violation, folder);
+    return new Report(plan, Waits.since(from), violation, folder);
   }
 
   private Optional<String> run() {
@@ -79,17 +78,11 @@ public final class OperatorRound {
         plan.steps().forEach(this::take);
         return Optional.empty();
       } catch (AssertionError | RuntimeException e) {
-        var text = doing + ", " + (e instanceof Violation ? e.getMessage() : trace(e));
+        var text = doing + ", " + Violation.of(e).getMessage();
         journal.note("%s%n%s", text, deployment.state());
         return Optional.of(text);
       }
     }
-  }
-
-  private static String trace(Throwable failure) {
-    var text = new StringWriter();
-    failure.printStackTrace(new PrintWriter(text));
-    return text.toString();
   }
 
   private void form() {
@@ -99,7 +92,7 @@ public final class OperatorRound {
     deployment.resetScripts();
     deployment.start(deployment.machines());
     Patience.LONG.require(
-        Violation.Kind.STUCK,
+        Breach.STUCK,
         "no cluster forms",
         () -> {
           var scene = scene(0);
@@ -108,9 +101,11 @@ public final class OperatorRound {
               .forEach(it -> Refusal.follow(scene, it));
           return deployment.serving().size() == plan.peers();
         });
-    create(Target.REPLICATED, "\"shard_number\": 2, \"replication_factor\": " + plan.replicas());
-    create(Target.UNREPLICATED, "\"shard_number\": 2, \"replication_factor\": 1");
-    create(Target.REPLICATED_KEY, "\"sharding_method\": \"custom\"");
+    deployment.create(
+        Target.REPLICATED.collection,
+        "'shard_number': 2, 'replication_factor': " + plan.replicas());
+    deployment.create(Target.UNREPLICATED.collection, "'shard_number': 2, 'replication_factor': 1");
+    deployment.create(Target.REPLICATED_KEY.collection, "'sharding_method': 'custom'");
     createKey(Target.REPLICATED_KEY, plan.replicas());
     createKey(Target.UNREPLICATED_KEY, 1);
     for (int i = 0; i < FIRST_BATCHES; i++) {
@@ -122,18 +117,11 @@ public final class OperatorRound {
     scene(0).recover();
   }
 
-  private void create(Target target, String settings) {
-    deployment.call(
-        "PUT",
-        target.path() + "?timeout=50",
-        "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, %s}".formatted(settings));
-  }
-
   private void createKey(Target target, int replicas) {
     deployment.call(
         "PUT",
         target.path() + "/shards?timeout=50",
-        target.body("\"shards_number\": 1, \"replication_factor\": " + replicas));
+        target.body("'shards_number': 1, 'replication_factor': " + replicas));
   }
 
   private void take(RoundStep step) {
@@ -160,6 +148,6 @@ public final class OperatorRound {
   private Scene scene(int salt) {
     var dice = new Dice(new Dice(plan.seed()).seed() + salt);
     var losses = new Losses(deployment, clients, journal);
-    return new Scene(deployment, clients, checks, losses, cli, journal, dice);
+    return new Scene(deployment, clients, checks, losses, journal, dice);
   }
 }

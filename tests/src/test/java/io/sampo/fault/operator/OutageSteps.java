@@ -1,6 +1,9 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,20 +47,20 @@ final class OutageSteps {
     // With a short grace period, replicas would move by themselves during the other steps.
     stopAll(scene, machine -> machine.peer.set(GRACE_SETTING, Long.toString(GRACE.toSeconds())));
     scene.recover();
-    CopySteps.createWithKey(scene, "\"shards_number\": 3, \"replication_factor\": 2");
+    CopySteps.createWithKey(scene, "'shards_number': 3, 'replication_factor': 2");
     CopySteps.fill(scene, 0);
     long id = scene.dice().pick(Moves.awaitRest(scene, CopySteps.NAME).replicas()).peer();
     crashUntilRebuildBegins(scene, deployment.withId(id).orElseThrow(), id);
     CopySteps.awaitLayout(
         scene,
-        Kind.STUCK,
+        Breach.STUCK,
         "the replicas of peer id %d are not rebuilt".formatted(id),
         layout ->
             layout.replicas().stream().filter(it -> it.peer() != id && it.isInSync()).count()
                 == 2L * layout.shards());
     CopySteps.requireAllPoints(scene);
     scene.check();
-    deployment.call("DELETE", CopySteps.PATH, "");
+    deployment.delete(CopySteps.PATH);
     stopAll(scene, machine -> machine.peer.unset(GRACE_SETTING));
   }
 
@@ -74,7 +77,7 @@ final class OutageSteps {
     scene.kill(victim);
     for (int starts = 0; starts < MAX_STARTS; starts++) {
       Patience.ALERT.require(
-          Kind.FALSE_STATUS, victim + " is not called down", () -> isCalled(witness, id, false));
+          Breach.FALSE_STATUS, victim + " is not called down", () -> isCalled(witness, id, false));
       var layout = layout(scene, witness);
       if (replicasBeside(id, layout) > elsewhere) {
         return;
@@ -84,24 +87,24 @@ final class OutageSteps {
         inSyncAt = System.nanoTime();
         failedStarts = 0;
       }
-      var outOfSync = Duration.ofNanos(System.nanoTime() - inSyncAt);
+      var outOfSync = Waits.since(inSyncAt);
       if (failedStarts >= OVERDUE_STARTS && outOfSync.compareTo(OVERDUE) > 0) {
         throw new Violation(
-            Kind.STUCK,
+            Breach.STUCK,
             "no replica of %s is rebuilt after %d s and %d failed starts: %s"
                 .formatted(victim, outOfSync.toSeconds(), failedStarts, layout));
       }
       CopySteps.fill(scene, 0);
       scene.deployment().launch(victim);
       Patience.ALERT.require(
-          Kind.STUCK, victim + " is not called up", () -> isHeardOf(witness, victim, id));
+          Breach.STUCK, victim + " is not called up", () -> isHeardOf(witness, victim, id));
       scene.kill(victim);
       failedStarts++;
     }
   }
 
   private static Layout layout(Scene scene, Machine asked) {
-    return Layout.of(scene.deployment().call(asked, "GET", Layout.path(CopySteps.NAME), ""));
+    return Layout.of(scene.deployment().through(asked).read(Layout.path(CopySteps.NAME)));
   }
 
   private static long replicasBeside(long id, Layout layout) {
@@ -123,7 +126,7 @@ final class OutageSteps {
   }
 
   private static boolean isCalled(Machine witness, long id, boolean isUp) {
-    return witness.ask("GET", "/cluster/overview", "").stream()
+    return witness.get("/cluster/overview").ifOk().stream()
         .flatMap(overview -> overview.path("peers").valueStream())
         .anyMatch(
             peer -> peer.path("peer_id").asLong() == id && peer.path("up").asBoolean() == isUp);

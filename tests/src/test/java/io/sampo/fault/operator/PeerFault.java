@@ -1,35 +1,20 @@
 package io.sampo.fault.operator;
 
 import io.sampo.cluster.api.upkeep.Cause;
+import io.sampo.harness.Waits;
+import io.sampo.peers.Fault;
 import io.sampo.peers.PeerCertificates;
-import io.sampo.peers.SmallDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /** The faults that make a running peer sick. Each can be started and healed. */
 enum PeerFault {
-  DISK_HUNG(Effect.UNREADY, Equipment.DISKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      return onDisk(sick, SmallDisk::freeze, SmallDisk::thaw);
-    }
-  },
-  DISK_FULL(Effect.READ_ONLY, Equipment.DISKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      return onDisk(sick, SmallDisk::fill, SmallDisk::empty);
-    }
-  },
-  DISK_READ_ONLY(Effect.UNREADY, Equipment.DISKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      return onDisk(sick, SmallDisk::makeReadOnly, SmallDisk::makeWritable);
-    }
-  },
+  DISK_HUNG(Effect.UNREADY, Equipment.DISKS),
+  DISK_FULL(Effect.READ_ONLY, Equipment.DISKS),
+  DISK_READ_ONLY(Effect.UNREADY, Equipment.DISKS),
   /** The others cannot connect to the peer, but it can connect to them. */
   PORT_BLOCKED(Effect.CUT_OFF, Equipment.LINKS) {
     @Override
@@ -148,8 +133,13 @@ enum PeerFault {
     this.needs = Set.of(needs);
   }
 
-  /** Injects the fault as its last action, and returns an action that heals it. */
-  abstract Runnable begin(Scene scene, Machine sick);
+  /**
+   * Injects the fault as its last action, and returns an action that heals it. By default, it is
+   * the {@link Fault} of the same name.
+   */
+  Runnable begin(Scene scene, Machine sick) {
+    return scene.deployment().begin(Fault.valueOf(name()), sick, scene.dice());
+  }
 
   /** Returns the cause that the status must name. */
   Cause cause() {
@@ -189,17 +179,11 @@ enum PeerFault {
     };
   }
 
-  private static Runnable onDisk(Machine sick, Consumer<SmallDisk> fail, Consumer<SmallDisk> heal) {
-    var disk = sick.peer.disk().orElseThrow();
-    fail.accept(disk);
-    return () -> heal.accept(disk);
-  }
-
   /** Ends the peer's connections too, because only a new one checks a certificate. */
   private static Runnable withCertificate(Scene scene, Machine sick, PeerCertificates.Kind kind) {
     var certificates = scene.deployment().certificates();
     certificates.replace(sick.peer, kind);
-    Patience.pause(PeerCertificates.TTL);
+    Waits.pause(PeerCertificates.TTL);
     inbound(scene, sick, links(scene)::open);
     outbound(scene, sick, links(scene)::open);
     return () -> certificates.replace(sick.peer, PeerCertificates.Kind.VALID);

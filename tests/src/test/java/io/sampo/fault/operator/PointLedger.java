@@ -14,12 +14,14 @@ final class PointLedger {
   private boolean partitioned;
   private int nextId;
 
-  int newId() {
-    return nextId++;
+  /** Returns the first of so many unused ids. */
+  int newIds(int count) {
+    nextId += count;
+    return nextId - count;
   }
 
-  void acknowledge(Target target, int id) {
-    of(target).set(id);
+  void acknowledge(Target target, int fromId, int toId) {
+    of(target).set(fromId, toId);
   }
 
   /** Exempts the points written since {@link #settle}, which a cut-off replica may lack. */

@@ -1,9 +1,10 @@
 package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.ClusterCommand.Call;
-import io.sampo.fault.operator.Violation.Kind;
-import io.sampo.lifetime.Dice;
-import io.sampo.peers.RequestOutcome;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Response;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -65,7 +66,7 @@ final class RandomCommands {
     scene.check();
     for (var target : readable) {
       Patience.LONG.require(
-          Kind.UNAVAILABLE,
+          Breach.UNAVAILABLE,
           target + " could be read before the commands, and now cannot",
           () ->
               scene.deployment().serving().stream()
@@ -100,25 +101,24 @@ final class RandomCommands {
   /** Sends a command, and returns false if it was rejected. */
   private boolean mayTakeEffect(Machine asked, Call call) {
     if (call.method().isEmpty()) {
-      var result = scene.cli().run(asked, call.target());
+      var result = asked.cli(call.target());
       scene.journal().note("%s on %s: %.300s", call, asked, result);
       return result.code() != 1 && result.code() != 2;
     }
     var outcome = asked.send(call.method(), call.target(), call.body());
     scene.journal().note("%s on %s: %.300s", call, asked, outcome);
-    return outcome.verdict() != RequestOutcome.Verdict.REJECTED;
+    return outcome.verdict() != Response.Verdict.REJECTED;
   }
 
   /** Deletes the shard keys that commands have created, and returns whether none was left. */
   static boolean deleteSpareKeys(Machine asked) {
     var path = Target.REPLICATED_KEY.path() + "/shards";
     var spare =
-        asked.ask("GET", path, "").stream()
+        asked.get(path).ifOk().stream()
             .flatMap(keys -> keys.findValues("key").stream())
             .filter(key -> CommandDraw.SPARE_KEYS.contains(key.toString()))
             .toList();
-    spare.forEach(
-        key -> asked.send("POST", path + "/delete?timeout=2", "{\"shard_key\": " + key + "}"));
+    spare.forEach(key -> asked.post(path + "/delete?timeout=2", "{'shard_key': " + key + "}"));
     return spare.isEmpty();
   }
 }

@@ -1,8 +1,10 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.fault.operator.Violation.Kind;
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
 import io.sampo.peers.LocalCluster;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +41,10 @@ final class Recovery {
     var healthy = new AtomicBoolean();
     while (!healthy.get()) {
       if (actions++ > MAX_ACTIONS) {
-        throw new Violation(Kind.STUCK, "the advice leads in a circle");
+        throw new Violation(Breach.STUCK, "the advice leads in a circle");
       }
       Patience.LONG.requireNo(
-          Kind.STUCK,
+          Breach.STUCK,
           () -> {
             scene.clients().requireNoViolation();
             var turn = turn();
@@ -70,7 +72,7 @@ final class Recovery {
     }
     var asked = dice.pick(serving);
     boolean isTidy = RandomCommands.deleteSpareKeys(asked);
-    var status = scene.cli().run(asked, "status");
+    var status = asked.cli("status");
     var report = status.json();
     if (!report.has("health")) {
       return new Turn.Waiting(asked + " has no status: " + status);
@@ -129,10 +131,9 @@ final class Recovery {
       }
     }
     // Nothing may move by itself during the next step.
-    var mode = asked.ask("GET", "/cluster/plan", "").map(plan -> plan.path("auto").asText());
+    var mode = asked.get("/cluster/plan").ifOk().map(plan -> plan.path("auto").asText());
     if (!mode.equals(Optional.of("plan"))) {
-      return Optional.of(
-          "the balancer's mode: " + asked.send("PUT", "/cluster/plan", "{\"auto\": null}"));
+      return Optional.of("the balancer's mode: " + asked.put("/cluster/plan", "{'auto': null}"));
     }
     return Optional.empty();
   }

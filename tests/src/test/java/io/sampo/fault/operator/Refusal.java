@@ -1,6 +1,6 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Violation;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
@@ -37,7 +37,7 @@ enum Refusal {
   GIVE_UP_SHARDS("give up those shards with DELETE (/cluster/peer/\\d+\\?force=true)") {
     @Override
     void follow(Scene scene, Machine machine, MatchResult advice) {
-      scene.deployment().call("DELETE", advice.group(1), "");
+      scene.deployment().delete(advice.group(1));
       scene.start(machine);
     }
   },
@@ -90,7 +90,7 @@ enum Refusal {
     @Override
     void follow(Scene scene, Machine machine, MatchResult advice) {
       if (scene.deployment().withId(Long.parseLong(advice.group(1))).isEmpty()) {
-        scene.deployment().call("DELETE", advice.group(2), "");
+        scene.deployment().delete(advice.group(2));
       }
       StatusAdvice.startStopped(scene);
     }
@@ -131,14 +131,14 @@ enum Refusal {
         scene.journal().note("%s refuses: %s", machine, advice.group());
         // A snapshot is restored into a running node, which has opened its replicas by then.
         if (refusal != KEEP_COLLECTION && !machine.hasReplicaFilesOfItsStart()) {
-          throw new Violation(Kind.BAD_REFUSAL, machine + " changed its replicas:\n" + words);
+          throw new Violation(Breach.BAD_REFUSAL, machine + " changed its replicas:\n" + words);
         }
         refusal.follow(scene, machine, advice);
         return;
       }
     }
     throw new Violation(
-        Kind.BAD_REFUSAL,
+        Breach.BAD_REFUSAL,
         "%s exited with %d, and without known advice:%n%s".formatted(machine, code, words));
   }
 
@@ -163,6 +163,6 @@ enum Refusal {
     return scene.deployment().machines().stream()
         .filter(meant)
         .findFirst()
-        .orElseThrow(() -> new Violation(Kind.BAD_REFUSAL, "no such peer: " + advice.group()));
+        .orElseThrow(() -> new Violation(Breach.BAD_REFUSAL, "no such peer: " + advice.group()));
   }
 }

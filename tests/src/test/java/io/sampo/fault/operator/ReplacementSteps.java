@@ -1,7 +1,8 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,19 +23,19 @@ final class ReplacementSteps {
     Moves.evacuate(scene, victim);
     CopySteps.createWithKey(
         scene,
-        "\"shards_number\": %d, \"replication_factor\": 2, \"placement\": [%d, %d]"
+        "'shards_number': %d, 'replication_factor': 2, 'placement': [%d, %d]"
             .formatted(SHARDS, partner, old));
     CopySteps.fill(scene, 0);
     Moves.awaitRest(scene, CopySteps.NAME);
     long heir = replace(scene, victim);
     CopySteps.awaitLayout(
         scene,
-        Kind.STUCK,
+        Breach.STUCK,
         "the key does not return to " + victim,
         layout -> {
           if (!List.of(partner, old, heir).containsAll(layout.peers())) {
             throw new Violation(
-                Kind.MISPLACED,
+                Breach.MISPLACED,
                 "the key was placed on %d and %d, which %d replaces: %s"
                     .formatted(partner, old, heir, layout));
           }
@@ -42,17 +43,17 @@ final class ReplacementSteps {
               && layout.replicas().size() == 2 * SHARDS
               && layout.peers().equals(Set.of(partner, heir));
         });
-    Patience.LONG.requireNo(Kind.MISPLACED, () -> wrongPlacement(scene, Set.of(partner, heir)));
+    Patience.LONG.requireNo(Breach.MISPLACED, () -> wrongPlacement(scene, Set.of(partner, heir)));
     CopySteps.requireAllPoints(scene);
     scene.check();
-    scene.deployment().call("DELETE", CopySteps.PATH, "");
+    scene.deployment().delete(CopySteps.PATH);
   }
 
   private static Optional<String> wrongPlacement(Scene scene, Set<Long> expected) {
-    var keys = scene.deployment().call("GET", CopySteps.PATH + "/shards", "");
+    var keys = scene.deployment().read(CopySteps.PATH + "/shards");
     var listed =
         keys.findPath("placement").valueStream().map(JsonNode::asLong).collect(Collectors.toSet());
-    var issues = scene.deployment().call("GET", "/issues", "");
+    var issues = scene.deployment().read("/issues");
     return listed.equals(expected) && !issues.toString().contains("MISPLACED_SHARD_KEY")
         ? Optional.empty()
         : Optional.of("the placement is not %s: %s, %s".formatted(expected, keys, issues));
@@ -61,14 +62,14 @@ final class ReplacementSteps {
   /** Replaces a listener, and restores from the first snapshot that succeeds on the new one. */
   static void replaceListener(Scene scene) {
     var listener = CopySteps.addListener(scene);
-    CopySteps.createWithKey(scene, "\"shards_number\": " + SHARDS);
+    CopySteps.createWithKey(scene, "'shards_number': " + SHARDS);
     CopySteps.awaitListenerReplicas(scene, listener.id().orElseThrow(), SHARDS);
     CopySteps.fill(scene, 0);
     long heir = replace(scene, listener);
     var snapshots = CopySteps.takeSnapshots(scene, List.of(listener));
     CopySteps.awaitListenerReplicas(scene, heir, SHARDS);
     CopySteps.restore(scene, snapshots);
-    scene.deployment().call("DELETE", CopySteps.PATH, "");
+    scene.deployment().delete(CopySteps.PATH);
     MemberSteps.drain(scene, listener);
   }
 
@@ -80,7 +81,7 @@ final class ReplacementSteps {
     machine.bootstrapFrom(scene.anyOther(machine));
     scene.deployment().launch(machine);
     Patience.LONG.require(
-        Kind.STUCK,
+        Breach.STUCK,
         machine + " does not join",
         () -> {
           if (machine.hasExited()) {

@@ -1,7 +1,7 @@
 package io.sampo.fault.operator;
 
-import io.sampo.fault.operator.Violation.Kind;
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
+import io.sampo.harness.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -57,7 +57,7 @@ final class Rollback {
     victimIds = victims.stream().map(victim -> victim.id().orElseThrow()).toList();
     var voters =
         deployment
-            .call("GET", "/cluster/overview", "")
+            .read("/cluster/overview")
             .path("peers")
             .valueStream()
             .filter(peer -> peer.path("voter").asBoolean())
@@ -110,7 +110,7 @@ final class Rollback {
       secret.delete(scene);
     }
     // Their points were never checked, and a shard of theirs must not keep the cluster unhealthy.
-    created.forEach(name -> deployment.call("DELETE", "/collections/" + name + "?timeout=50", ""));
+    created.forEach(name -> deployment.drop(name));
     scene.recover();
     secret.requireErased(scene);
   }
@@ -152,15 +152,12 @@ final class Rollback {
     var path = "/collections/" + name;
     var outcome =
         switch (own.below(3)) {
-          case 0 -> through.send("PATCH", path, "{\"hnsw_config\": {\"m\": 8}}");
-          case 1 ->
-              through.send(
-                  "PUT", path + "/index", "{\"field_name\": \"n\", \"field_schema\": \"integer\"}");
+          case 0 -> through.send("PATCH", path, "{'hnsw_config': {'m': 8}}");
+          case 1 -> through.put(path + "/index", "{'field_name': 'n', 'field_schema': 'integer'}");
           default ->
-              through.send(
-                  "POST",
+              through.post(
                   "/collections/aliases",
-                  "{\"actions\": [{\"create_alias\": {\"collection_name\": \"%s\", \"alias_name\": \"%s\"}}]}"
+                  "{'actions': [{'create_alias': {'collection_name': '%s', 'alias_name': '%s'}}]}"
                       .formatted(name, name + "-alias"));
         };
     scene.journal().note("change %s: %s", name, outcome);
@@ -170,10 +167,9 @@ final class Rollback {
   private boolean create(Machine through, String name, int replicas) {
     created.add(name);
     var outcome =
-        through.send(
-            "PUT",
+        through.put(
             "/collections/" + name + "?timeout=10",
-            "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"shard_number\": 1, \"replication_factor\": %d}"
+            "{'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1, 'replication_factor': %d}"
                 .formatted(replicas));
     scene.journal().note("create %s through %s: %s", name, through, outcome);
     return outcome.isOk() && required.add(name);
@@ -185,11 +181,9 @@ final class Rollback {
     var target = own.pick(own.oneIn(3) ? deployment.machines() : copied);
     var layout = Moves.awaitRest(scene, collection);
     var movable =
-        layout.replicas().stream()
-            .filter(replica ->
-                layout.replicas().stream()
-                    .noneMatch(it -> it.shard() == replica.shard() && target.hasId(it.peer())))
-            .toList();
+        layout
+            .where(one -> layout.state(one.shard(), target.id().orElseThrow()).isEmpty())
+            .replicas();
     if (movable.isEmpty() || own.oneIn(5)) {
       return;
     }
@@ -241,7 +235,8 @@ final class Rollback {
           var path =
               "/collections/%s/shards/%d/points/scroll".formatted(collection, replica.shard());
           deployment
-              .call(machine, "POST", path, "{\"limit\": 100000, \"with_payload\": false}")
+              .through(machine)
+              .call("POST", path, "{'limit': 100000, 'with_payload': false}")
               .path("points")
               .forEach(point -> ids.set(point.path("id").asInt()));
         }
@@ -278,7 +273,7 @@ final class Rollback {
 
   private void requireCollections() {
     Patience.LONG.requireNo(
-        Kind.SPLIT,
+        Breach.SPLIT,
         () -> {
           var serving = deployment.serving();
           var names =

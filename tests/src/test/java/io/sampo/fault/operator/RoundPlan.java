@@ -1,6 +1,6 @@
 package io.sampo.fault.operator;
 
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.sampo.fault.operator;
 
-import io.sampo.lifetime.Dice;
+import io.sampo.harness.Dice;
 import java.util.List;
 
 /** What one step works with. */
@@ -9,7 +9,6 @@ record Scene(
     Clients clients,
     Checks checks,
     Losses losses,
-    Cli cli,
     Journal journal,
     Dice dice) {
 

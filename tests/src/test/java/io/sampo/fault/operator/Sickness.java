@@ -1,7 +1,9 @@
 package io.sampo.fault.operator;
 
 import io.sampo.cluster.api.upkeep.Cause;
-import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Patience;
+import io.sampo.harness.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,19 +38,19 @@ final class Sickness {
     action.run();
     scene.journal().note("%s ends", fault);
     cures.forEach(Runnable::run);
-    await(Kind.STUCK, "the peers have returned", this::obstacleToReturn);
+    await(Breach.STUCK, "the peers have returned", this::obstacleToReturn);
     clients.setCutOff(List.of());
   }
 
   /** Waits until there is no complaint. No peer may exit meanwhile, and no read be stale. */
-  void await(Kind kind, String goal, Supplier<Optional<String>> complaint) {
+  void await(Breach kind, String goal, Supplier<Optional<String>> complaint) {
     Patience.LONG.requireNo(
         kind,
         () -> {
           scene.clients().requireNoViolation();
           for (var machine : scene.deployment().machines()) {
             if (machine.hasExited()) {
-              throw new Violation(Kind.STUCK, machine + " has exited:\n" + machine.lastWords());
+              throw new Violation(Breach.STUCK, machine + " has exited:\n" + machine.lastWords());
             }
           }
           return complaint.get().map(text -> "waiting until %s: %s".formatted(goal, text));

@@ -1,13 +1,13 @@
 package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.PeerFault.Effect;
-import io.sampo.fault.operator.Violation.Kind;
-import io.sampo.peers.RequestOutcome;
+import io.sampo.harness.Layout;
+import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * What must hold while peers are sick. Throughout, {@link Clients} requires every read through a
@@ -39,10 +39,10 @@ final class SicknessChecks {
 
   /** Gives a single victim a replica to lose, since an earlier fault may have cost it all. */
   void prepare() {
-    var info = scene.deployment().call("GET", REPLICATED.path(), "");
+    var info = scene.deployment().read(REPLICATED.path());
     replicas = info.at("/config/params/replication_factor").asInt();
     if (!sickness.healthy.isEmpty()) {
-      sickness.await(Kind.STUCK, "the victim has a replica", this::moveReplicaToVictim);
+      sickness.await(Breach.STUCK, "the victim has a replica", this::moveReplicaToVictim);
     }
     scene.deployment().machines().forEach(Machine::forgetErrors);
   }
@@ -54,14 +54,12 @@ final class SicknessChecks {
     if (!layout.isSettled()) {
       return Optional.of(layout.toString());
     }
-    if (layout.replicas().stream().anyMatch(replica -> replica.peer() == id)) {
+    if (layout.peers().contains(id)) {
       return Optional.empty();
     }
-    var moved = layout.replicas().getFirst();
     var move =
-        "{\"move_shard\": {\"shard_id\": %d, \"from_peer_id\": %d, \"to_peer_id\": %d}}"
-            .formatted(moved.shard(), moved.peer(), id);
-    return Optional.of(victim.send("POST", Layout.path(REPLICATED.collection), move).toString());
+        Layout.command(REPLICATED.collection, "move_shard", layout.replicas().getFirst().to(id));
+    return Optional.of(victim.send(move).toString());
   }
 
   void whileOneIsSick() {
@@ -70,21 +68,21 @@ final class SicknessChecks {
     long named = System.nanoTime();
     if (fault.effect == Effect.UNREADY || fault.effect == Effect.REJECTED) {
       sickness.await(
-          Kind.FALSE_READINESS, "it is unready", () -> any(List.of(sick), Machine::serves));
+          Breach.FALSE_READINESS, "it is unready", () -> any(List.of(sick), Machine::serves));
     }
     clients.setWriting(true);
     sickness.await(
-        Kind.UNAVAILABLE,
+        Breach.UNAVAILABLE,
         "requests succeed through the healthy peers",
         () -> any(sickness.healthy, machine -> !isUsable(machine)));
     scene.checks().requireCurrentMetadata(sickness.healthy.getFirst());
     if (fault.effect == Effect.READ_ONLY || !sick.serves()) {
-      sickness.await(Kind.STUCK, "its replicas are rebuilt", this::missingReplicas);
+      sickness.await(Breach.STUCK, "its replicas are rebuilt", this::missingReplicas);
     }
     boolean staysReady = fault.effect == Effect.NONE || fault.effect == Effect.READ_ONLY;
     hold(named, () -> requireReady(staysReady ? List.of(sick) : List.of()));
     sickness.await(
-        Kind.UNAVAILABLE,
+        Breach.UNAVAILABLE,
         "requests succeed through all ready peers",
         () ->
             any(
@@ -98,7 +96,7 @@ final class SicknessChecks {
     long named = System.nanoTime();
     if (fault.effect.partitions()) {
       sickness.await(
-          Kind.FALSE_READINESS, "they are unready", () -> any(sickness.sick, Machine::serves));
+          Breach.FALSE_READINESS, "they are unready", () -> any(sickness.sick, Machine::serves));
       hold(named, () -> sickness.sick.forEach(this::requireNoneDead));
       requireNoInternalError();
       return;
@@ -106,13 +104,13 @@ final class SicknessChecks {
     clients.setWriting(true);
     for (var machine : sickness.sick) {
       sickness.await(
-          Kind.UNAVAILABLE,
+          Breach.UNAVAILABLE,
           "reads succeed through " + machine,
           () -> any(readableTargets(machine), target -> !clients.read(machine, target)));
       if (fault == PeerFault.DISK_FULL) {
         boolean isStored = clients.write(machine, REPLICATED);
         if (isStored || machine.error(INSUFFICIENT_STORAGE).isEmpty()) {
-          throw new Violation(Kind.BAD_ERROR, machine + " does not reject a write with 507");
+          throw new Violation(Breach.BAD_ERROR, machine + " does not reject a write with 507");
         }
       }
       if (fault == PeerFault.DISK_HUNG) {
@@ -130,23 +128,22 @@ final class SicknessChecks {
 
   private static void requireTimeout(Machine machine) {
     var path = REPLICATED.path() + "/points/delete?timeout=1";
-    var response = machine.send("POST", path, "{\"points\": [%d]}".formatted(Long.MAX_VALUE));
-    if (!(response instanceof RequestOutcome.Responded given)
-        || given.status() != REQUEST_TIMEOUT) {
-      throw new Violation(Kind.BAD_ERROR, machine + " ignores a write's timeout: " + response);
+    var response = machine.post(path, "{'points': [%d]}".formatted(Long.MAX_VALUE));
+    if (response.status() != REQUEST_TIMEOUT) {
+      throw new Violation(Breach.BAD_ERROR, machine + " ignores a write's timeout: " + response);
     }
   }
 
   /** Requires the cause in {@code GET /issues}, and in the output of the real command. */
   private void requireNamed(Machine asked) {
     sickness.await(
-        Kind.FALSE_STATUS,
+        Breach.FALSE_STATUS,
         "the issues of %s name the cause".formatted(asked),
         () -> sickness.missingIn(Findings.ofIssues(asked)));
     sickness.await(
-        Kind.FALSE_STATUS,
+        Breach.FALSE_STATUS,
         "its status names the cause",
-        () -> sickness.missingIn(Findings.ofStatus(scene.cli().run(asked, "status").json())));
+        () -> sickness.missingIn(Findings.ofStatus(asked.cli("status").json())));
   }
 
   private boolean isUsable(Machine machine) {
@@ -158,12 +155,11 @@ final class SicknessChecks {
   private Optional<String> missingReplicas() {
     var layout = layout(sickness.healthy.getFirst(), REPLICATED.collection);
     var copies =
-        layout.replicas().stream()
-            .filter(Layout.Replica::isInSync)
-            .filter(replica -> sickness.healthy.stream().anyMatch(it -> it.hasId(replica.peer())))
-            .collect(Collectors.groupingBy(Layout.Replica::shard, Collectors.counting()));
+        layout.where(one ->
+            one.isInSync() && sickness.healthy.stream().anyMatch(it -> it.hasId(one.peer())));
     int wanted = Math.min(replicas, sickness.healthy.size());
-    return copies.values().stream().filter(count -> count >= wanted).count() == layout.shards()
+    return copies.byShard().values().stream().filter(shard -> shard.size() >= wanted).count()
+            == layout.shards()
         ? Optional.empty()
         : Optional.of(layout.toString());
   }
@@ -184,7 +180,7 @@ final class SicknessChecks {
   /** Repeats a check until the fault has outlasted the grace period. */
   private void hold(long sinceNanos, Runnable check) {
     do {
-      Patience.pause(HOLD_PAUSE);
+      Waits.pause(HOLD_PAUSE);
       clients.requireNoViolation();
       check.run();
     } while (System.nanoTime() - sinceNanos < HOLD.toNanos());
@@ -193,7 +189,8 @@ final class SicknessChecks {
   private void requireReady(List<Machine> machines) {
     for (var machine : machines) {
       if (!machine.serves()) {
-        throw new Violation(Kind.CASCADE, machine + " is unready: " + machine.peer.get("/readyz"));
+        throw new Violation(
+            Breach.CASCADE, machine + " is unready: " + machine.peer.get("/readyz"));
       }
     }
   }
@@ -202,7 +199,7 @@ final class SicknessChecks {
     for (var collection : Target.COLLECTIONS) {
       var layout = layout(asked, collection);
       if (!layout.isSettled()) {
-        throw new Violation(Kind.CASCADE, "%s has %s as %s".formatted(asked, collection, layout));
+        throw new Violation(Breach.CASCADE, "%s has %s as %s".formatted(asked, collection, layout));
       }
     }
   }
@@ -211,13 +208,13 @@ final class SicknessChecks {
     for (var machine : scene.deployment().machines()) {
       var error = machine.error(INTERNAL_ERROR);
       if (fault == PeerFault.DISK_FULL && error.isPresent()) {
-        throw new Violation(Kind.BAD_ERROR, machine + " responded to " + error.get());
+        throw new Violation(Breach.BAD_ERROR, machine + " responded to " + error.get());
       }
     }
   }
 
   private Layout layout(Machine asked, String collection) {
-    return Layout.of(scene.deployment().call(asked, "GET", Layout.path(collection), ""));
+    return Layout.of(scene.deployment().through(asked).read(Layout.path(collection)));
   }
 
   /** Complains of the first candidate that is at fault. */

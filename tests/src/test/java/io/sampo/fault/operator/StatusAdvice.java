@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Layout;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -23,7 +24,7 @@ enum StatusAdvice {
       if (machine.isPresent()) {
         return startStopped(scene);
       }
-      var drain = scene.cli().run(asked, advice.group(1) + " --yes --timeout 30s");
+      var drain = asked.cli(advice.group(1) + " --yes --timeout 30s");
       scene.journal().note("sampo %s: %s", advice.group(1), drain);
       var stranded = STRANDED.matcher(drain.errors());
       if (!stranded.find()) {
@@ -43,7 +44,7 @@ enum StatusAdvice {
     boolean follow(Scene scene, Machine asked, MatchResult advice) {
       var machine = scene.deployment().withId(Long.parseLong(advice.group(2)));
       if (machine.isEmpty()) {
-        scene.deployment().call("DELETE", advice.group(1), "");
+        scene.deployment().delete(advice.group(1));
         return true;
       }
       machine.get().set(StartFlag.REINIT);
@@ -55,7 +56,7 @@ enum StatusAdvice {
   BALANCE("Run 'sampo (rebalance --apply)' to add them") {
     @Override
     boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      var run = scene.cli().run(asked, advice.group(1) + " --mode on --yes --timeout 30s");
+      var run = asked.cli(advice.group(1) + " --mode on --yes --timeout 30s");
       scene.journal().note("sampo %s: %s", advice.group(1), run);
       return run.code() == 0;
     }

@@ -2,20 +2,17 @@ package io.sampo.fault.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.sampo.contract.SampoProcess;
+import io.sampo.harness.Coverage;
+import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Fails if Sampo gains a cluster command or a start flag that no operator round uses. */
 class StepCoverageTest {
@@ -42,26 +39,18 @@ class StepCoverageTest {
   private static final Map<String, String> EXEMPT_FLAGS =
       Map.of("--help|--version", "they start no server");
 
-  @TempDir private Path folder;
-
   @Test
-  void everyClusterCommandHasAStep() throws IOException {
-    var api = description();
+  void everyClusterCommandHasAStep() {
     var known = new ArrayList<String>();
-    for (var path : api.path("paths").properties()) {
-      for (var method : path.getValue().properties()) {
-        boolean ofCluster =
-            path.getKey().startsWith("/cluster")
-                || method.getValue().at("/tags/0").asText().equals("Cluster");
-        if (ofCluster && !method.getKey().equals("get")) {
-          var template = path.getKey().replaceAll("\\{\\w+}", "{}");
-          known.add(method.getKey().toUpperCase(Locale.ROOT) + " " + template);
-        }
-      }
-    }
-    api.at("/components/schemas/ShardOperation/properties")
-        .fieldNames()
-        .forEachRemaining(known::add);
+    Coverage.routes()
+        .forEach((name, route) -> {
+          boolean ofCluster =
+              name.contains(" /cluster") || route.at("/tags/0").asText().equals("Cluster");
+          if (ofCluster && !name.startsWith("GET ")) {
+            known.add(name);
+          }
+        });
+    known.addAll(Json.names(Coverage.schema("ShardOperation").path("properties")));
     inHelp(COMMAND).forEach(name -> known.add("sampo " + name));
 
     assertCovered(
@@ -78,25 +67,12 @@ class StepCoverageTest {
 
   private static void assertCovered(
       Collection<String> known, Collection<String> used, Map<String, String> exemptions) {
-    var unused = known.stream().filter(name -> !used.contains(name)).toList();
     assertThat(known).as("the steps use only what exists").containsAll(used);
-    assertThat(unused)
-        .as("what has no step; see \"Add a cluster command or start flag\" in docs/RECIPES.md")
-        .allMatch(name -> exemptions.keySet().stream().anyMatch(name::matches));
-    assertThat(exemptions.keySet())
-        .as("the exemptions are still needed")
-        .allMatch(pattern -> unused.stream().anyMatch(name -> name.matches(pattern)));
+    Coverage.assertCovered(known, used, exemptions);
   }
 
   private Stream<String> inHelp(Pattern pattern) {
-    var help = new Cli(folder).run(List.of("--help")).output();
+    var help = SampoProcess.cli(List.of("--help")).succeed();
     return pattern.matcher(help).results().map(found -> found.group(1));
-  }
-
-  private static JsonNode description() throws IOException {
-    try (var in =
-        StepCoverageTest.class.getResourceAsStream("/io/sampo/http/routes/openapi.json")) {
-      return new ObjectMapper().readTree(in);
-    }
   }
 }

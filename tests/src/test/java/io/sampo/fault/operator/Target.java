@@ -35,6 +35,6 @@ enum Target {
   String body(String members) {
     return key.isEmpty()
         ? "{%s}".formatted(members)
-        : "{%s, \"shard_key\": \"%s\"}".formatted(members, key);
+        : "{%s, 'shard_key': '%s'}".formatted(members, key);
   }
 }

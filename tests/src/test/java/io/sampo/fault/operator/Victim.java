@@ -1,5 +1,6 @@
 package io.sampo.fault.operator;
 
+import io.sampo.harness.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,15 +19,13 @@ enum Victim {
   List<Machine> find(Scene scene) {
     var found = new ArrayList<Machine>();
     Patience.LONG.require(
-        Violation.Kind.STUCK,
-        "there is no leader or no coordinator",
-        () -> found.addAll(findNow(scene)));
+        Breach.STUCK, "there is no leader or no coordinator", () -> found.addAll(findNow(scene)));
     return found;
   }
 
   private List<Machine> findNow(Scene scene) {
     var deployment = scene.deployment();
-    var overview = deployment.call("GET", "/cluster/overview", "");
+    var overview = deployment.read("/cluster/overview");
     var leader = deployment.withId(overview.path("leader").asLong());
     var coordinator = deployment.withId(overview.path("coordinator").asLong());
     if (leader.isEmpty() || coordinator.isEmpty()) {

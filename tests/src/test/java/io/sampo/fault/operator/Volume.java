@@ -15,20 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A peer's storage directory. Its peer must be stopped or paused while it is copied. */
+/** A peer's storage directory. */
 record Volume(Path folder) {
   void wipe() {
     LocalCluster.delete(folder);
-  }
-
-  void copyTo(Volume other) {
-    try (var files = Files.walk(folder)) {
-      for (var file : files.toList()) {
-        Files.copy(file, other.folder.resolve(folder.relativize(file)));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   void swapWith(Volume other) {

@@ -1,5 +1,6 @@
 package io.sampo.fault.operator;
 
+import io.sampo.harness.Workers;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -10,31 +11,21 @@ import java.util.function.BooleanSupplier;
 final class WaitProbe implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private final BooleanSupplier request;
-  private volatile boolean closed;
+  private final Workers workers = new Workers();
+  private long waitingSinceNanos = System.nanoTime();
   private volatile long longestNanos;
   private volatile long succeededFromNanos = System.nanoTime();
 
-  private WaitProbe(BooleanSupplier request) {
-    this.request = request;
+  /** Starts the client. */
+  WaitProbe(BooleanSupplier request) {
+    workers.repeat(PAUSE, _ -> attempt(request));
   }
 
-  static WaitProbe start(BooleanSupplier request) {
-    var probe = new WaitProbe(request);
-    Thread.startVirtualThread(probe::work);
-    return probe;
-  }
-
-  private void work() {
-    long from = System.nanoTime();
-    while (!closed) {
-      boolean isOk = request.getAsBoolean();
-      if (isOk) {
-        longestNanos = Math.max(longestNanos, System.nanoTime() - from);
-        succeededFromNanos = from;
-      }
-      Patience.pause(PAUSE);
-      from = isOk ? System.nanoTime() : from;
+  private void attempt(BooleanSupplier request) {
+    if (request.getAsBoolean()) {
+      longestNanos = Math.max(longestNanos, System.nanoTime() - waitingSinceNanos);
+      succeededFromNanos = waitingSinceNanos;
+      waitingSinceNanos = System.nanoTime() + PAUSE.toNanos();
     }
   }
 
@@ -49,6 +40,6 @@ final class WaitProbe implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
+    workers.close();
   }
 }

@@ -1,4 +1,4 @@
-package io.sampo.contract;
+package io.sampo.harness;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +29,7 @@ public final class RawHttpClient implements Closeable {
   private static final int CONNECT_MILLIS = 5_000;
 
   /** An HTTP response, with lower-case header names. */
-  public record Response(int status, Map<String, String> headers, byte[] body) {
+  public record Reply(int status, Map<String, String> headers, byte[] body) {
     public String text() {
       return new String(body, StandardCharsets.UTF_8);
     }
@@ -37,32 +37,22 @@ public final class RawHttpClient implements Closeable {
 
   private final String host;
   private final int port;
-  private Duration responseLimit;
+  private Duration responseLimit = RESPONSE_LIMIT;
   private @Nullable Socket socket;
   private @Nullable InputStream in;
 
   public RawHttpClient(URI base) {
-    this(base, RESPONSE_LIMIT);
-  }
-
-  /**
-   * Creates a client with a read timeout.
-   *
-   * @param responseLimit the timeout, at least one millisecond
-   */
-  public RawHttpClient(URI base, Duration responseLimit) {
-    this.responseLimit = responseLimit;
     this.host = base.getHost();
     this.port = base.getPort();
   }
 
   /** Sends a JSON request with no additional headers. */
-  public Response send(String method, String target, Optional<String> body) throws IOException {
+  public Reply send(String method, String target, Optional<String> body) throws IOException {
     return send(method, target, Map.of("Content-Type", "application/json"), body);
   }
 
   /** Sends a request, retrying once if the server had closed the keep-alive connection. */
-  public Response send(
+  public Reply send(
       String method, String target, Map<String, String> headers, Optional<String> body)
       throws IOException {
     return sendBytes(
@@ -70,7 +60,7 @@ public final class RawHttpClient implements Closeable {
   }
 
   /** Sends a request with a binary body. */
-  public Response sendBytes(
+  public Reply sendBytes(
       String method, String target, Map<String, String> headers, Optional<byte[]> bytes)
       throws IOException {
     boolean reused = socket != null;
@@ -86,19 +76,18 @@ public final class RawHttpClient implements Closeable {
   }
 
   /** Sends a request exactly once, on a new connection if the server has closed the last one. */
-  public Response sendOnce(
+  Reply sendOnce(
       String method,
       String target,
       Map<String, String> headers,
-      Optional<String> body,
+      Optional<byte[]> body,
       Duration limit)
       throws IOException {
     responseLimit = limit;
     if (socket != null && !isOpen(socket.getChannel())) {
       close();
     }
-    return exchange(
-        method, target, headers, body.map(text -> text.getBytes(StandardCharsets.UTF_8)));
+    return exchange(method, target, headers, body);
   }
 
   private static boolean isOpen(SocketChannel channel) {
@@ -112,7 +101,7 @@ public final class RawHttpClient implements Closeable {
     }
   }
 
-  private Response exchange(
+  private Reply exchange(
       String method, String target, Map<String, String> headers, Optional<byte[]> body)
       throws IOException {
     var connection = socket;
@@ -139,7 +128,7 @@ public final class RawHttpClient implements Closeable {
     return receive(method);
   }
 
-  private Response receive(String method) throws IOException {
+  private Reply receive(String method) throws IOException {
     var statusLine = line();
     int status = Integer.parseInt(statusLine.split(" ", 3)[1]);
     var headers = new LinkedHashMap<String, String>();
@@ -152,7 +141,7 @@ public final class RawHttpClient implements Closeable {
     if ("close".equalsIgnoreCase(headers.get("connection"))) {
       close();
     }
-    return new Response(status, headers, body);
+    return new Reply(status, headers, body);
   }
 
   private byte[] body(Map<String, String> headers) throws IOException {

@@ -1,5 +1,6 @@
-package io.sampo.lifetime;
+package io.sampo.harness;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -54,5 +55,10 @@ public final class Dice {
       taken.add(left.remove(own.below(left.size())));
     }
     return taken;
+  }
+
+  /** Returns a duration of whole milliseconds below the bound. */
+  public Duration upTo(Duration bound) {
+    return Duration.ofMillis(below((int) bound.toMillis()));
   }
 }

@@ -1,4 +1,4 @@
-package io.sampo.peers;
+package io.sampo.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

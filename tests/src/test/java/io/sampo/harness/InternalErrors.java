@@ -1,4 +1,4 @@
-package io.sampo.peers;
+package io.sampo.harness;
 
 import java.util.List;
 import java.util.Map;

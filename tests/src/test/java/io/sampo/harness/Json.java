@@ -1,4 +1,4 @@
-package io.sampo.lifetime;
+package io.sampo.harness;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,15 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.commons.io.function.Uncheck;
 
 /** Builds and compares JSON. */
-final class Json {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+public final class Json {
+  public static final ObjectMapper MAPPER = new ObjectMapper();
 
   private Json() {}
 
   /** Returns an object of alternating names and values. */
-  static ObjectNode object(Object... members) {
+  public static ObjectNode object(Object... members) {
     var object = MAPPER.createObjectNode();
     for (int i = 0; i < members.length; i += 2) {
       object.set((String) members[i], of(members[i + 1]));
@@ -24,25 +28,25 @@ final class Json {
     return object;
   }
 
-  static JsonNode of(Object value) {
+  public static JsonNode of(Object value) {
     return value instanceof JsonNode node ? node : MAPPER.valueToTree(value);
   }
 
-  static JsonNode parse(String text) {
+  public static JsonNode parse(String text) {
     try {
       return MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new Violation("a response is not JSON", text + ": " + e.getOriginalMessage());
+      throw new Violation("a text is not JSON", text + ": " + e.getOriginalMessage());
     }
   }
 
   /** Parses JSON that is written with single quotes. */
-  static JsonNode quoted(String text) {
+  public static JsonNode quoted(String text) {
     return parse(text.replace('\'', '"'));
   }
 
   /** Sets the value at a path such as {@code hnsw_config/m}, and returns {@code root}. */
-  static ObjectNode put(ObjectNode root, String path, JsonNode value) {
+  public static ObjectNode put(ObjectNode root, String path, JsonNode value) {
     var names = path.split("/", -1);
     var parent = root;
     for (int i = 0; i < names.length - 1; i++) {
@@ -52,20 +56,35 @@ final class Json {
     return root;
   }
 
-  static List<JsonNode> elements(JsonNode array) {
-    var elements = new ArrayList<JsonNode>();
-    array.forEach(elements::add);
-    return elements;
+  public static List<JsonNode> elements(JsonNode array) {
+    return array.valueStream().collect(Collectors.toCollection(ArrayList::new));
   }
 
-  static NavigableSet<String> names(JsonNode object) {
+  /** Reads a file of the class path. */
+  public static JsonNode resource(String name) {
+    return Uncheck.get(() -> MAPPER.readTree(Json.class.getResourceAsStream(name)));
+  }
+
+  /** Returns an array with an element for each number from {@code from} to below {@code to}. */
+  public static String array(int from, int to, IntFunction<String> element) {
+    return IntStream.range(from, to).mapToObj(element).collect(Collectors.joining(",", "[", "]"));
+  }
+
+  /**
+   * Returns the body of an upsert, with a point for each id from {@code from} to below {@code to}.
+   */
+  public static String points(int from, int to, IntFunction<String> point) {
+    return "{'points': " + array(from, to, point) + "}";
+  }
+
+  public static NavigableSet<String> names(JsonNode object) {
     var names = new TreeSet<String>();
     object.fieldNames().forEachRemaining(names::add);
     return names;
   }
 
   /** Returns whether {@code actual} has all that {@code expected} has. Null means absent. */
-  static boolean includes(JsonNode actual, JsonNode expected) {
+  public static boolean includes(JsonNode actual, JsonNode expected) {
     if (expected.isObject()) {
       return actual.isObject()
           && names(expected).stream().allMatch(n -> includes(actual.path(n), expected.path(n)));

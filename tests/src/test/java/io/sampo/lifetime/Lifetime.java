@@ -1,12 +1,9 @@
 package io.sampo.lifetime;
 
-import io.sampo.peers.InternalErrors;
-import io.sampo.peers.LocalCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sampo.harness.Options;
+import io.sampo.harness.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,66 +13,73 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * {@code ./dev faults lifetime}: runs all seeds, lists their failures by kind, and shrinks some.
  */
-public final class LifetimeMain {
+public final class Lifetime {
   private static final int MAX_SHRUNK = 3;
   private static final int MAX_PRINTED_LINES = 40;
   private static final int WIDTH = 400;
   private static final int SEEDS_PER_LINE = 50;
 
-  private LifetimeMain() {}
+  private Lifetime() {}
 
-  public static void main(String[] arguments) throws IOException {
-    Options options;
-    try {
-      options = Options.parse(arguments);
-    } catch (IllegalArgumentException e) {
-      System.err.println(e.getMessage() + "\n" + Options.USAGE);
-      System.exit(2);
-      return;
+  /** Runs lives or races with their files in a folder, and returns whether all have passed. */
+  public static boolean run(Options options, Path folder) {
+    boolean races = options.kind == Options.Kind.READS;
+    boolean isCluster = options.peers() > 1;
+    var omissible = new ArrayList<Object>(List.of("kills", "cluster"));
+    if (!races) {
+      Stream.of(List.of("cache"), List.of(Step.values()), List.of(SiteStep.values()))
+          .forEach(omissible::addAll);
     }
-    var folder = Files.createTempDirectory("sampo-lifetime");
-    System.out.println("The servers' files and the failures' requests are in " + folder);
-    boolean passed =
-        options.races()
-            ? race(folder, options)
-            : options.sites() == 1 ? run(folder, options) : runOnSites(folder, options);
-    var internal = InternalErrors.drain();
-    internal.forEach(line -> System.out.println(cut(line)));
-    passed &= internal.isEmpty();
-    if (passed) {
-      LocalCluster.delete(folder);
-    }
-    System.exit(passed ? 0 : 1);
+    options.requireOmitsOnly(omissible);
+    Options.require(
+        options.listeners == 0 || (options.listeners == 1 && isCluster),
+        "only a cluster of several peers has a listener, and only one");
+    Options.require(!(isCluster && options.omits("cluster")), "several peers need a cluster");
+    Options.require(
+        options.sites == 1
+            || (options.sites == 2
+                && !isCluster
+                && !options.omits("cluster")
+                && !options.omits("cache")),
+        "there are one or two sites, and two start with one ordinary peer each");
+    return races
+        ? race(folder, options)
+        : options.sites == 1 ? live(folder, options) : runOnSites(folder, options);
   }
 
-  private static boolean run(Path folder, Options options) {
+  private static boolean live(Path folder, Options options) {
     long began = System.nanoTime();
     try (var runner = new Runner(folder, options)) {
       runner.start();
       var ended = new AtomicInteger();
       var failures =
           runner.run(
-              options.plans(),
+              Plan.all(options),
               failure -> {
                 failure.ifPresent(one -> System.out.println(cut(one.summary())));
                 failure.ifPresent(one -> write(folder, "", one));
                 int count = ended.incrementAndGet();
                 if (count % SEEDS_PER_LINE == 0) {
-                  System.out.printf("%d seeds after %d s%n", count, secondsSince(began));
+                  System.out.printf("%d seeds after %d s%n", count, Waits.since(began).toSeconds());
                 }
               });
       System.out.printf(
           "%n%d of %d seeds failed, with %d restarts in %d s%n",
-          failures.size(), options.seeds(), runner.restarts(), secondsSince(began));
+          failures.size(),
+          options.seeds().count(),
+          runner.restarts(),
+          Waits.since(began).toSeconds());
       var errors = runner.loggedErrors();
       var kinds = printKinds(failures, errors);
       kinds.values().stream()
           .map(same -> Collections.min(same, Comparator.comparingInt(f -> f.requests().size())))
-          .limit(options.shrinkRounds() == 0 ? 0 : MAX_SHRUNK)
+          .limit(options.shrinkRounds == 0 ? 0 : MAX_SHRUNK)
           .forEach(failure -> shrink(folder, options, runner, failure));
       return failures.isEmpty() && errors.isEmpty();
     }
@@ -96,19 +100,21 @@ public final class LifetimeMain {
                 })
             .run();
     System.out.printf(
-        "%n%d of %d seeds failed in %d s%n", failures.size(), options.seeds(), secondsSince(began));
+        "%n%d of %d seeds failed in %d s%n",
+        failures.size(), options.seeds().count(), Waits.since(began).toSeconds());
     printKinds(failures, errors);
     return failures.isEmpty() && errors.isEmpty();
   }
 
   /** A race depends on timing, so it is not shrunk. Each finding is a single request anyway. */
-  private static boolean race(Path folder, Options options) throws IOException {
+  private static boolean race(Path folder, Options options) {
     long began = System.nanoTime();
     try (var runner = new RaceRunner(folder, options)) {
       var reports = runner.run(report -> print(folder, report));
       var failed = reports.stream().filter(report -> !report.findings().isEmpty()).toList();
       System.out.printf(
-          "%n%d of %d seeds failed in %d s%n", failed.size(), options.seeds(), secondsSince(began));
+          "%n%d of %d seeds failed in %d s%n",
+          failed.size(), options.seeds().count(), Waits.since(began).toSeconds());
       var seeds = new TreeMap<String, List<Long>>();
       for (var report : failed) {
         report
@@ -155,9 +161,9 @@ public final class LifetimeMain {
   }
 
   private static void shrink(Path folder, Options options, Runner runner, Failure failure) {
-    System.out.println("\nShrinking " + options.commandFor(failure.plan().seed()));
+    System.out.println("\nShrinking " + options.commandFor(options.kind, failure.plan().seed()));
     var shrunk =
-        Shrinker.shrink(failure, options.shrinkRounds(), plans -> runner.run(plans, _ -> {}));
+        Shrinker.shrink(failure, options.shrinkRounds, plans -> runner.run(plans, _ -> {}));
     var lines = shrunk.requests();
     lines.stream()
         .skip(Math.max(0, lines.size() - MAX_PRINTED_LINES))
@@ -170,11 +176,7 @@ public final class LifetimeMain {
   }
 
   private static Path write(Path folder, String name, String text) {
-    try {
-      return Files.writeString(folder.resolve(name + ".txt"), text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> Files.writeString(folder.resolve(name + ".txt"), text));
   }
 
   /** Shortens a line in its middle, since a request's status is at its end. */
@@ -182,9 +184,5 @@ public final class LifetimeMain {
     return line.length() <= WIDTH
         ? line
         : line.substring(0, WIDTH * 3 / 4) + " … " + line.substring(line.length() - WIDTH / 4);
-  }
-
-  private static long secondsSince(long nanos) {
-    return Duration.ofNanos(System.nanoTime() - nanos).toSeconds();
   }
 }

@@ -1,0 +1,66 @@
+package io.sampo.harness;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.time.Duration;
+
+/**
+ * A client of a server's REST API. It sends each request once, and reports any failure in the
+ * {@link Response}. JSON may be written with single quotes, and an empty body is omitted.
+ * Thread-safe.
+ */
+public interface Rest {
+  String KEY_HEADER = "api-key";
+
+  Response send(Request request);
+
+  default Response send(String method, String path, String json) {
+    return send(Request.of(method, path, json));
+  }
+
+  static Rest at(URI server) {
+    return request -> ConnectionPool.send(server, request);
+  }
+
+  /** Returns a client that adds a header to the requests that lack it. */
+  default Rest with(String header, String value) {
+    return request ->
+        send(request.headers().containsKey(header) ? request : request.header(header, value));
+  }
+
+  /** Returns a client that gives up on a response after this time. */
+  default Rest within(Duration limit) {
+    return request -> send(request.within(limit));
+  }
+
+  /** Returns a client whose paths continue this one. */
+  default Rest below(String path) {
+    return request -> send(request.at(path + request.target()));
+  }
+
+  default Response get(String path) {
+    return send("GET", path, "");
+  }
+
+  default Response delete(String path) {
+    return send("DELETE", path, "");
+  }
+
+  default Response post(String path, String json) {
+    return send("POST", path, json);
+  }
+
+  default Response put(String path, String json) {
+    return send("PUT", path, json);
+  }
+
+  /** Sends a request that must succeed, and returns its result. */
+  default JsonNode call(String method, String path, String json) {
+    return send(method, path, json).result();
+  }
+
+  /** Returns the result of a GET that must succeed. */
+  default JsonNode read(String path) {
+    return get(path).result();
+  }
+}

@@ -1,0 +1,8 @@
+package io.sampo.peers;
+
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The base of the tests that need {@link Clusters}. */
+public abstract class ClusterTestBase {
+  @RegisterExtension protected final Clusters clusters = new Clusters();
+}
