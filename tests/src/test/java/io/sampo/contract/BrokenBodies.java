@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Bytes;
 import io.sampo.harness.Json;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -44,11 +45,8 @@ final class BrokenBodies {
   }
 
   private static byte[] inserted(byte[] bytes, int at, byte wrong) {
-    var longer = new byte[bytes.length + 1];
-    System.arraycopy(bytes, 0, longer, 0, at);
-    longer[at] = wrong;
-    System.arraycopy(bytes, at, longer, at + 1, bytes.length - at);
-    return longer;
+    return Bytes.concat(
+        Arrays.copyOf(bytes, at), new byte[] {wrong}, Arrays.copyOfRange(bytes, at, bytes.length));
   }
 
   /** Returns valid JSON with one value replaced. Some endpoints may accept it. */
@@ -64,12 +62,10 @@ final class BrokenBodies {
 
   private void collect(JsonNode node, List<Runnable> places) {
     if (node instanceof ObjectNode object) {
-      object
-          .properties()
-          .forEach(member -> {
-            places.add(() -> object.set(member.getKey(), odd()));
-            collect(member.getValue(), places);
-          });
+      for (var member : object.properties()) {
+        places.add(() -> object.set(member.getKey(), odd()));
+        collect(member.getValue(), places);
+      }
     } else if (node instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
         int place = i;

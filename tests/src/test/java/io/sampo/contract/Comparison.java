@@ -2,15 +2,16 @@ package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.util.ArrayDeque;
+import com.google.common.collect.Iterables;
+import io.sampo.harness.Json;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Compares a response with a recorded one by the rules in {@code oracle/README.md}, and reports the
@@ -89,7 +90,7 @@ public final class Comparison {
   static Optional<String> difference(
       OracleStep.Mode mode, List<String> ignored, JsonNode expected, JsonNode actual) {
     var comparison = new Comparison(mode, ignored);
-    return Optional.ofNullable(comparison.compare(new ArrayDeque<>(), expected, actual));
+    return comparison.compare(List.of(), expected, actual);
   }
 
   private static Optional<String> prefix(JsonNode expected, JsonNode actual) {
@@ -110,61 +111,41 @@ public final class Comparison {
     return colon < 0 ? text : text.substring(0, colon);
   }
 
-  /** Returns the first difference, or {@code null} if the values are equal. */
-  private @Nullable String compare(Deque<String> at, JsonNode expected, JsonNode actual) {
-    if (isIgnored(at)) {
-      return null;
+  /** Returns the first difference between the values at a path. */
+  private Optional<String> compare(List<String> at, JsonNode expected, JsonNode actual) {
+    if (ignored.stream().anyMatch(pattern -> matches(pattern, 0, at.toArray(String[]::new), 0))) {
+      return Optional.empty();
+    }
+    if (expected.isMissingNode() != actual.isMissingNode()) {
+      return describe(
+          at,
+          actual.isMissingNode()
+              ? "is missing, not " + shown(expected)
+              : "should not be there: " + shown(actual));
     }
     if (expected.isObject() && actual.isObject()) {
-      return objects(at, expected, actual);
+      var names = Json.names(expected);
+      names.addAll(Json.names(actual));
+      return names.stream()
+          .flatMap(
+              name -> compare(below(at, name), expected.path(name), actual.path(name)).stream())
+          .findFirst();
     }
     if (expected.isArray() && actual.isArray()) {
       return arrays(at, expected, actual);
     }
     boolean same =
-        switch (mode) {
-          case SHAPE -> sameType(expected, actual);
-          case EXACT, UNORDERED, SCORES, PREFIX, STATUS ->
-              sameValue(expected, actual, at.contains("payload"));
-        };
-    return same ? null : describe(at, "is %s, not %s".formatted(shown(actual), shown(expected)));
+        mode == OracleStep.Mode.SHAPE
+            ? sameType(expected, actual)
+            : sameValue(expected, actual, at.contains("payload"));
+    return same
+        ? Optional.empty()
+        : describe(at, "is %s, not %s".formatted(shown(actual), shown(expected)));
   }
 
-  private @Nullable String objects(Deque<String> at, JsonNode expected, JsonNode actual) {
-    var names = new TreeSet<String>();
-    expected.fieldNames().forEachRemaining(names::add);
-    actual.fieldNames().forEachRemaining(names::add);
-    for (var name : names) {
-      at.addLast(name);
-      try {
-        if (isIgnored(at)) {
-          continue;
-        }
-        if (!actual.has(name)) {
-          return describe(at, "is missing, not " + shown(expected.path(name)));
-        }
-        if (!expected.has(name)) {
-          return describe(at, "should not be there: " + shown(actual.path(name)));
-        }
-        var difference = compare(at, expected.path(name), actual.path(name));
-        if (difference != null) {
-          return difference;
-        }
-      } finally {
-        at.removeLast();
-      }
-    }
-    return null;
-  }
-
-  private @Nullable String arrays(Deque<String> at, JsonNode expected, JsonNode actual) {
-    if (mode == OracleStep.Mode.SHAPE) {
-      if (expected.isEmpty() || actual.isEmpty()) {
-        return expected.isEmpty() == actual.isEmpty()
-            ? null
-            : describe(at, "has %d elements, not %d".formatted(actual.size(), expected.size()));
-      }
-      return element(at, 0, expected.get(0), actual.get(0));
+  private Optional<String> arrays(List<String> at, JsonNode expected, JsonNode actual) {
+    if (mode == OracleStep.Mode.SHAPE && !expected.isEmpty() && !actual.isEmpty()) {
+      return run(at, expected, actual, 0, 1);
     }
     if (expected.size() != actual.size()) {
       return describe(
@@ -172,92 +153,63 @@ public final class Comparison {
           "has %d elements, not %d: %s instead of %s"
               .formatted(actual.size(), expected.size(), shown(actual), shown(expected)));
     }
-    if (mode == OracleStep.Mode.UNORDERED && expected.size() > 0 && expected.get(0).isObject()) {
-      return run(at, expected, actual, 0, expected.size());
-    }
-    if (mode == OracleStep.Mode.SCORES && expected.size() > 0 && score(expected.get(0)) != null) {
-      return scored(at, expected, actual);
-    }
-    for (int i = 0; i < expected.size(); i++) {
-      var difference = element(at, i, expected.get(i), actual.get(i));
-      if (difference != null) {
-        return difference;
-      }
-    }
-    return null;
-  }
-
-  /** Compares hits, or groups by their best hit. Elements with equal scores may be in any order. */
-  private @Nullable String scored(Deque<String> at, JsonNode expected, JsonNode actual) {
-    int start = 0;
-    while (start < expected.size()) {
-      int end = start + 1;
-      while (end < expected.size() && sameScore(expected.get(start), expected.get(end))) {
+    for (int start = 0, end = 1; start < expected.size(); start = end++) {
+      while (end < expected.size()
+          && expected.get(0).isObject()
+          && maySwap(expected.get(start), expected.get(end))) {
         end++;
       }
       var difference = run(at, expected, actual, start, end);
-      if (difference != null) {
+      if (difference.isPresent()) {
         return difference;
       }
-      start = end;
     }
-    return null;
+    return Optional.empty();
+  }
+
+  /** Hits with equal scores may be in any order, and so may groups with equal best hits. */
+  private boolean maySwap(JsonNode one, JsonNode other) {
+    return switch (mode) {
+      case UNORDERED -> true;
+      case SCORES ->
+          score(one).isNumber()
+              && score(other).isNumber()
+              && sameNumber(score(one), score(other), false);
+      case EXACT, SHAPE, PREFIX, STATUS -> false;
+    };
+  }
+
+  private static JsonNode score(JsonNode element) {
+    return element.has("score") ? element.get("score") : element.at("/hits/0/score");
   }
 
   /** Compares the elements in {@code start..end}, ignoring their order. */
-  private @Nullable String run(
-      Deque<String> at, JsonNode expected, JsonNode actual, int start, int end) {
+  private Optional<String> run(
+      List<String> at, JsonNode expected, JsonNode actual, int start, int end) {
     if (end == start + 1) {
-      return element(at, start, expected.get(start), actual.get(start));
+      return compare(below(at, start), expected.get(start), actual.get(start));
     }
-    var left = new ArrayList<JsonNode>();
+    var left =
+        IntStream.range(start, end)
+            .mapToObj(actual::get)
+            .collect(Collectors.toCollection(ArrayList::new));
     for (int i = start; i < end; i++) {
-      left.add(actual.get(i));
-    }
-    for (int i = start; i < end; i++) {
-      int found = find(at, i, expected.get(i), left);
+      var place = below(at, i);
+      var wanted = expected.get(i);
+      int found = Iterables.indexOf(left, one -> compare(place, wanted, one).isEmpty());
       if (found < 0) {
         return describe(
             at,
             "lacks %s among elements %d to %d: %s"
-                .formatted(shown(expected.get(i)), start, end - 1, shown(actual)));
+                .formatted(shown(wanted), start, end - 1, shown(actual)));
       }
       left.remove(found);
     }
-    return null;
+    return Optional.empty();
   }
 
-  private int find(Deque<String> at, int index, JsonNode wanted, List<JsonNode> candidates) {
-    for (int i = 0; i < candidates.size(); i++) {
-      if (element(at, index, wanted, candidates.get(i)) == null) {
-        return i;
-      }
-    }
-    return -1;
-  }
-
-  private @Nullable String element(
-      Deque<String> at, int index, JsonNode expected, JsonNode actual) {
-    at.addLast(Integer.toString(index));
-    try {
-      return compare(at, expected, actual);
-    } finally {
-      at.removeLast();
-    }
-  }
-
-  private static @Nullable JsonNode score(JsonNode element) {
-    if (element.has("score")) {
-      return element.get("score");
-    }
-    var best = element.path("hits").path(0).path("score");
-    return best.isMissingNode() ? null : best;
-  }
-
-  private static boolean sameScore(JsonNode one, JsonNode other) {
-    var first = score(one);
-    var second = score(other);
-    return first != null && second != null && sameNumber(first, second, false);
+  private static List<String> below(List<String> at, Object step) {
+    return Stream.concat(at.stream(), Stream.of(step.toString())).toList();
   }
 
   private static boolean sameType(JsonNode expected, JsonNode actual) {
@@ -291,11 +243,6 @@ public final class Comparison {
     return Math.abs(wanted - got) <= TOLERANCE * Math.max(1, Math.abs(wanted));
   }
 
-  private boolean isIgnored(Deque<String> at) {
-    var steps = at.toArray(String[]::new);
-    return ignored.stream().anyMatch(pattern -> matches(pattern, 0, steps, 0));
-  }
-
   private static boolean matches(String[] pattern, int i, String[] steps, int j) {
     if (i == pattern.length) {
       return j == steps.length;
@@ -309,8 +256,8 @@ public final class Comparison {
         && matches(pattern, i + 1, steps, j + 1);
   }
 
-  private static String describe(Deque<String> at, String what) {
-    return (at.isEmpty() ? "the answer" : String.join(".", at)) + " " + what;
+  private static Optional<String> describe(List<String> at, String what) {
+    return Optional.of((at.isEmpty() ? "the answer" : String.join(".", at)) + " " + what);
   }
 
   private static String shown(JsonNode value) {

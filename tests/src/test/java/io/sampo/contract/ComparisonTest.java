@@ -2,96 +2,77 @@ package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.contract.OracleStep.Mode;
 import io.sampo.harness.Json;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ComparisonTest {
 
-  @Test
-  void exactFindsValuesThatDifferAndMembersThatAreTooManyOrTooFew() {
-    assertThat(exact("{'a':1}", "{'a':1}")).isEmpty();
-    assertThat(exact("{'a':1}", "{'a':2}")).contains("a is 2, not 1");
-    assertThat(exact("{'a':1}", "{}")).hasValueSatisfying(d -> assertThat(d).contains("missing"));
-    assertThat(exact("{}", "{'a':1}")).hasValueSatisfying(d -> assertThat(d).contains("not be"));
-    assertThat(exact("{'a':null}", "{}")).isPresent();
-    assertThat(exact("[1,2]", "[2,1]")).isPresent();
-    assertThat(exact("'x'", "'y'")).isPresent();
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          # mode    | equal | recorded                | actual
+          EXACT     | true  | {'a':1}                 | {'a':1}
+          EXACT     | false | {'a':null}              | {}
+          EXACT     | false | [1,2]                   | [2,1]
+          EXACT     | false | 'x'                     | 'y'
+          # Floats agree within the tolerance, and integers exactly.
+          EXACT     | true  | 0.5                     | 0.500009
+          EXACT     | false | 0.5                     | 0.50002
+          EXACT     | true  | 100000.0                | 100000.9
+          EXACT     | false | 100000.0                | 100002.0
+          EXACT     | false | 18446744073709551615    | 18446744073709551614
+          EXACT     | false | 1000000                 | 1000001
+          # The kind of a number matters only in a payload.
+          EXACT     | true  | {'score':1}             | {'score':1.0}
+          EXACT     | false | {'payload':{'n':[1]}}   | {'payload':{'n':[1.0]}}
+          EXACT     | false | {'payload':{'n':1.0}}   | {'payload':{'n':1}}
+          # Ignored paths may differ or lack.
+          EXACT     | true  | [{'version':1}]         | [{'version':2}]
+          EXACT     | true  | {'version':1}           | {}
+          EXACT     | true  | {'a':[{'x':1}]}         | {'a':[{'x':2}]}
+          EXACT     | false | {'a':{'x':1}}           | {'a':{'x':2}}
+          EXACT     | false | {'versions':1}          | {'versions':2}
+          # Lists of objects are multisets.
+          UNORDERED | true  | [{'a':1},{'a':2}]       | [{'a':2},{'a':1}]
+          UNORDERED | false | [{'a':1},{'a':1}]       | [{'a':1},{'a':2}]
+          UNORDERED | false | [1,2]                   | [2,1]
+          # Only types and first elements count.
+          SHAPE     | true  | {'n':1,'l':[{'a':'x'}]} | {'n':2.5,'l':[{'a':'y'},{}]}
+          SHAPE     | false | {'n':1}                 | {'n':'1'}
+          SHAPE     | false | [1]                     | []
+          SHAPE     | false | []                      | [1]
+          SHAPE     | false | [{'a':1}]               | [{'b':1}]
+          """)
+  void eachModeAllowsItsOwnDifferences(Mode mode, boolean isEqual, String recorded, String actual) {
+    assertThat(compare(mode, recorded, actual).isEmpty()).isEqualTo(isEqual);
   }
 
   @Test
-  void floatsAgreeWithinTheToleranceAndIntegersExactly() {
-    assertThat(exact("0.5", "0.500009")).isEmpty();
-    assertThat(exact("0.5", "0.50002")).isPresent();
-    assertThat(exact("100000.0", "100000.9")).isEmpty();
-    assertThat(exact("100000.0", "100002.0")).isPresent();
-    assertThat(exact("18446744073709551615", "18446744073709551614")).isPresent();
-    assertThat(exact("1000000", "1000001")).isPresent();
-  }
-
-  @Test
-  void kindsOfNumbersMatterOnlyInPayloads() {
-    assertThat(exact("{'score':1}", "{'score':1.0}")).isEmpty();
-    assertThat(exact("{'payload':{'n':[1]}}", "{'payload':{'n':[1.0]}}")).isPresent();
-    assertThat(exact("{'payload':{'n':1.0}}", "{'payload':{'n':1}}")).isPresent();
-  }
-
-  @Test
-  void ignoredPathsMayDifferOrLack() {
-    var ignored = List.of("**.version", "a.*.x");
-    assertThat(with(OracleStep.Mode.EXACT, ignored, "[{'version':1}]", "[{'version':2}]"))
-        .isEmpty();
-    assertThat(with(OracleStep.Mode.EXACT, ignored, "{'version':1}", "{}")).isEmpty();
-    assertThat(with(OracleStep.Mode.EXACT, ignored, "{'a':[{'x':1}]}", "{'a':[{'x':2}]}"))
-        .isEmpty();
-    assertThat(with(OracleStep.Mode.EXACT, ignored, "{'a':{'x':1}}", "{'a':{'x':2}}")).isPresent();
-    assertThat(with(OracleStep.Mode.EXACT, ignored, "{'versions':1}", "{'versions':2}"))
-        .isPresent();
-  }
-
-  @Test
-  void unorderedTakesListsOfObjectsAsMultisets() {
-    var mode = OracleStep.Mode.UNORDERED;
-    assertThat(with(mode, List.of(), "[{'a':1},{'a':2}]", "[{'a':2},{'a':1}]")).isEmpty();
-    assertThat(with(mode, List.of(), "[{'a':1},{'a':1}]", "[{'a':1},{'a':2}]")).isPresent();
-    assertThat(with(mode, List.of(), "[1,2]", "[2,1]")).isPresent();
+  void namesValuesThatDifferAndMembersThatAreTooManyOrTooFew() {
+    assertThat(compare(Mode.EXACT, "{'a':1}", "{'a':2}")).contains("a is 2, not 1");
+    assertThat(compare(Mode.EXACT, "{'a':1}", "{}")).contains("a is missing, not 1");
+    assertThat(compare(Mode.EXACT, "{}", "{'a':1}")).contains("a should not be there: 1");
   }
 
   @Test
   void scoresLetsOnlyEqualScoresChangePlaces() {
-    var mode = OracleStep.Mode.SCORES;
-    var recorded = "[{'id':1,'score':0.9},{'id':2,'score':0.5},{'id':3,'score':0.5}]";
-    assertThat(
-            with(
-                mode,
-                List.of(),
-                recorded,
-                "[{'id':1,'score':0.9},{'id':3,'score':0.5},{'id':2,'score':0.5}]"))
-        .isEmpty();
-    assertThat(
-            with(
-                mode,
-                List.of(),
-                recorded,
-                "[{'id':2,'score':0.9},{'id':1,'score':0.5},{'id':3,'score':0.5}]"))
-        .isPresent();
+    var hits = "[{'id':%d,'score':0.9},{'id':%d,'score':0.5},{'id':%d,'score':0.5}]";
+    assertThat(compare(Mode.SCORES, hits.formatted(1, 2, 3), hits.formatted(1, 3, 2))).isEmpty();
+    assertThat(compare(Mode.SCORES, hits.formatted(1, 2, 3), hits.formatted(2, 1, 3))).isPresent();
     var groups =
         "[{'id':'a','hits':[{'id':1,'score':1}]},{'id':'b','hits':[{'id':2,'score':1.0}]}]";
     var swapped = "[{'id':'b','hits':[{'id':2,'score':1}]},{'id':'a','hits':[{'id':1,'score':1}]}]";
-    assertThat(with(mode, List.of(), groups, swapped)).isEmpty();
-  }
-
-  @Test
-  void shapeLooksAtTypesAndFirstElements() {
-    var mode = OracleStep.Mode.SHAPE;
-    assertThat(with(mode, List.of(), "{'n':1,'l':[{'a':'x'}]}", "{'n':2.5,'l':[{'a':'y'},{}]}"))
-        .isEmpty();
-    assertThat(with(mode, List.of(), "{'n':1}", "{'n':'1'}")).isPresent();
-    assertThat(with(mode, List.of(), "[1]", "[]")).isPresent();
-    assertThat(with(mode, List.of(), "[]", "[1]")).isPresent();
-    assertThat(with(mode, List.of(), "[{'a':1}]", "[{'b':1}]")).isPresent();
+    assertThat(compare(Mode.SCORES, groups, swapped)).isEmpty();
   }
 
   @Test
@@ -117,17 +98,9 @@ class ComparisonTest {
   void headersThatAreAskedForMustBeThere() {
     var step =
         step("'compare':'exact','response':'x','response_headers':{'retry-after':null,'a':'B'}");
-    var body = Json.quoted("'x'");
-    assertThat(Comparison.difference(step, new OracleResponse("200", body, Map.of("a", "b"))))
-        .isPresent();
-    assertThat(
-            Comparison.difference(
-                step, new OracleResponse("200", body, Map.of("a", "b", "retry-after", "3"))))
-        .isEmpty();
-    assertThat(
-            Comparison.difference(
-                step, new OracleResponse("200", body, Map.of("a", "c", "retry-after", "3"))))
-        .isPresent();
+    assertThat(withHeaders(step, Map.of("a", "b"))).isPresent();
+    assertThat(withHeaders(step, Map.of("a", "b", "retry-after", "3"))).isEmpty();
+    assertThat(withHeaders(step, Map.of("a", "c", "retry-after", "3"))).isPresent();
   }
 
   @Test
@@ -153,36 +126,22 @@ class ComparisonTest {
 
   @Test
   void everyRecordedAnswerEqualsItself() {
-    var examples = List.of(OracleFile.VERSION_1_20);
-    for (var files : List.of(OracleFile.REST, OracleFile.GRPC, examples)) {
-      for (var name : files) {
-        for (var scenario : OracleFile.load(name).scenarios().values()) {
-          for (var step : scenario) {
-            assertThat(
-                    Comparison.difference(
-                        step, new OracleResponse(step.status(), step.response(), headers(step))))
-                .as(step.toString())
-                .isEmpty();
-          }
-        }
+    for (var files : List.of(OracleFile.REST, OracleFile.GRPC, List.of(OracleFile.VERSION_1_20))) {
+      for (var step : OracleFile.stepsOf(files)) {
+        var headers = new HashMap<String, String>();
+        step.responseHeaders().forEachEntry((name, value) -> headers.put(name, value.asText()));
+        assertThat(withHeaders(step, headers)).as("%s", step).isEmpty();
       }
     }
   }
 
-  private static Map<String, String> headers(OracleStep step) {
-    var headers = new java.util.HashMap<String, String>();
-    step.responseHeaders()
-        .properties()
-        .forEach(header -> headers.put(header.getKey(), header.getValue().asText()));
-    return headers;
+  /** Compares a step with its own response, which has these headers. */
+  private static Optional<String> withHeaders(OracleStep step, Map<String, String> headers) {
+    return Comparison.difference(step, new OracleResponse(step.status(), step.response(), headers));
   }
 
-  private static Optional<String> exact(String expected, String actual) {
-    return with(OracleStep.Mode.EXACT, List.of(), expected, actual);
-  }
-
-  private static Optional<String> with(
-      OracleStep.Mode mode, List<String> ignored, String expected, String actual) {
+  private static Optional<String> compare(Mode mode, String expected, String actual) {
+    var ignored = List.of("**.version", "a.*.x");
     return Comparison.difference(mode, ignored, Json.quoted(expected), Json.quoted(actual));
   }
 

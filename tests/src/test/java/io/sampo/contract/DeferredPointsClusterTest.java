@@ -3,36 +3,23 @@ package io.sampo.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Json;
-import io.sampo.peers.ClusterTestBase;
-import io.sampo.peers.LocalCluster;
+import io.sampo.harness.Waits;
+import io.sampo.peers.SharedClusterTestBase;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** With {@code prevent_unoptimized}, {@code wait=true} means readable on every replica. */
-@Timeout(180)
 @Tag("extended")
-class DeferredPointsClusterTest extends ClusterTestBase {
-  private LocalCluster cluster;
-
-  @BeforeEach
-  void takeCluster() {
-    cluster = clusters.shared();
-  }
+class DeferredPointsClusterTest extends SharedClusterTestBase {
 
   private String send(int peer, String method, String path, String body) {
     return cluster.peer(peer).send(method, "/collections/c" + path, body).requireArrival().text();
   }
 
   private String upsert(int from, int to, String parameters) {
-    return send(
-        0,
-        "PUT",
-        "/points?" + parameters,
-        Json.points(from, to, "{'id':%1$d,'vector':[%1$d,1,2,3]}"::formatted));
+    var points = Json.points(from, to, "{'id':%1$d,'vector':[%1$d,1,2,3]}"::formatted);
+    return send(0, "PUT", "/points?" + parameters, points);
   }
 
   private void assertEveryPeerSees(int points) {
@@ -56,22 +43,12 @@ class DeferredPointsClusterTest extends ClusterTestBase {
 
     assertThat(upsert(10, 100, "wait=true&timeout=1")).contains("wait_timeout");
     // The timeout may also have expired before the write was applied.
-    cluster.awaitTrue(
-        "applied write",
-        () ->
-            IntStream.range(0, 3)
-                .noneMatch(
-                    peer -> send(peer, "POST", "/points/count", "{}").contains("\"count\":10}")));
+    cluster.awaitAll("applied write", peer -> peer.count("/collections/c") != 10);
     assertEveryPeerSees(64);
 
     var waiting = CompletableFuture.supplyAsync(() -> upsert(100, 400, "wait=true"));
-    var partly =
-        CompletableFuture.supplyAsync(() ->
-            send(
-                0,
-                "PUT",
-                "/points/vectors?wait=true",
-                "{'points':[{'id':1,'vector':[7,7,7,7]},{'id':999,'vector':[7,7,7,7]}]}"));
+    var edit = "{'points':[{'id':1,'vector':[7,7,7,7]},{'id':999,'vector':[7,7,7,7]}]}";
+    var partly = Waits.start(() -> send(0, "PUT", "/points/vectors?wait=true", edit));
     assertThat(send(0, "POST", "/points/delete?wait=true", "{'points':[0]}")).contains("completed");
     assertThat(upsert(99, 100, "wait=true&timeout=1")).contains("wait_timeout");
     assertThat(waiting).isNotDone();

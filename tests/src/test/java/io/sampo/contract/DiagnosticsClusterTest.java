@@ -322,8 +322,7 @@ class DiagnosticsClusterTest {
   @Test
   void loggingChangesButItsFileDoesNot(@TempDir Path other) {
     var before = ok("GET", "/logger", "");
-    assertThat(peer.post("/logger", "{'format':'json','on_disk':{'log_level':'loud'}}").status())
-        .isEqualTo(400);
+    peer.post("/logger", "{'format':'json','on_disk':{'log_level':'loud'}}").require(400);
     assertThat(ok("GET", "/logger", "")).isEqualTo(before);
 
     ok(

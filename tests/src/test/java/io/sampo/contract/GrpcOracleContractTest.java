@@ -12,9 +12,8 @@ class GrpcOracleContractTest {
   @Test
   void answersWhatQdrantAnswers(@TempDir Path folder) throws IOException {
     try (var server = SampoProcess.start(folder);
-        var target = new GrpcTarget("127.0.0.1", server.grpcPort())) {
-      var report = new OracleReport();
-      report.add("grpc", new OracleReplay(target).run(OracleFile.load("grpc")));
+        var target = new GrpcTarget(server.grpcPort())) {
+      var report = new OracleReport().replay(target, OracleFile.GRPC);
       System.out.print(report.table());
       assertThat(report.failures(1)).as(OracleReport.details(report.failures(1))).isEmpty();
       assertThat(report.failures(2)).as(OracleReport.details(report.failures(2))).isEmpty();

@@ -1,17 +1,16 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.sampo.harness.GrpcClients;
 import io.sampo.harness.Json;
 import io.sampo.harness.Violation;
 import java.util.List;
@@ -25,20 +24,29 @@ import org.apache.commons.io.function.Uncheck;
  * protobuf JSON mapping.
  */
 public final class GrpcTarget implements OracleTarget {
-  private static final int MAX_RESPONSE_BYTES = 64 << 20;
   private static final long DEADLINE_SECONDS = 30;
 
   private final ManagedChannel channel;
   private final Map<String, ServiceDescriptor> services;
 
-  public GrpcTarget(String host, int port, ClientInterceptor... interceptors) {
-    channel =
-        NettyChannelBuilder.forAddress(host, port)
-            .usePlaintext()
-            .intercept(interceptors)
-            .maxInboundMessageSize(MAX_RESPONSE_BYTES)
-            .build();
+  /** Connects to a port on loopback. */
+  public GrpcTarget(int port, ClientInterceptor... interceptors) {
+    this(GrpcClients.channel(port, interceptors));
+  }
+
+  GrpcTarget(ManagedChannel channel) {
+    this.channel = channel;
     services = new ReflectedServices(channel).all();
+  }
+
+  /** Returns the response to a serialized message, or throws its status. */
+  byte[] send(String method, byte[] message) {
+    var options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    return ClientCalls.blockingUnaryCall(channel, GrpcClients.rawMethod(method), options, message);
+  }
+
+  private MethodDescriptor method(String service, String rpc) {
+    return Objects.requireNonNull(services.get(service), service).findMethodByName(rpc);
   }
 
   @Override
@@ -47,33 +55,23 @@ public final class GrpcTarget implements OracleTarget {
   }
 
   public OracleResponse call(String service, String rpc, JsonNode request) {
-    var method = Objects.requireNonNull(services.get(service), service).findMethodByName(rpc);
-    var message = DynamicMessage.newBuilder(method.getInputType());
-    Uncheck.run(() -> JsonFormat.parser().merge(request.toString(), message));
     try {
-      var response =
-          ClientCalls.blockingUnaryCall(
-              channel,
-              MethodDescriptor.<DynamicMessage, DynamicMessage>newBuilder()
-                  .setType(MethodDescriptor.MethodType.UNARY)
-                  .setFullMethodName(service + "/" + rpc)
-                  .setRequestMarshaller(
-                      ProtoUtils.marshaller(
-                          DynamicMessage.getDefaultInstance(method.getInputType())))
-                  .setResponseMarshaller(
-                      ProtoUtils.marshaller(
-                          DynamicMessage.getDefaultInstance(method.getOutputType())))
-                  .build(),
-              CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS),
-              message.build());
-      var printed =
-          Uncheck.get(() -> JsonFormat.printer().preservingProtoFieldNames().print(response));
+      var bytes = send(service + "/" + rpc, parse(service, rpc, request).build().toByteArray());
+      var type = method(service, rpc).getOutputType();
+      var printer = JsonFormat.printer().preservingProtoFieldNames();
+      var printed = Uncheck.get(() -> printer.print(DynamicMessage.parseFrom(type, bytes)));
       return new OracleResponse("OK", Json.parse(printed), Map.of());
     } catch (StatusRuntimeException e) {
-      var text = Objects.requireNonNullElse(e.getStatus().getDescription(), "");
-      return new OracleResponse(
-          e.getStatus().getCode().name(), Json.of(Map.of("message", text)), Map.of());
+      var body =
+          Json.object("message", Objects.requireNonNullElse(e.getStatus().getDescription(), ""));
+      return new OracleResponse(e.getStatus().getCode().name(), body, Map.of());
     }
+  }
+
+  DynamicMessage.Builder parse(String service, String rpc, JsonNode request) {
+    var message = DynamicMessage.newBuilder(method(service, rpc).getInputType());
+    Uncheck.run(() -> JsonFormat.parser().merge(request.toString(), message));
+    return message;
   }
 
   @Override
@@ -89,9 +87,7 @@ public final class GrpcTarget implements OracleTarget {
 
   private JsonNode ask(String rpc, Map<String, ?> request) {
     var response = call("qdrant.Collections", rpc, Json.of(request));
-    if (!response.status().equals("OK")) {
-      throw new Violation(rpc + " failed", response.toString());
-    }
+    Violation.require(response.status().equals("OK"), rpc + " failed", "%s", response);
     return response.body();
   }
 

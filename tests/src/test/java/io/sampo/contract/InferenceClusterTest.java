@@ -7,11 +7,9 @@ import io.sampo.harness.Json;
 import io.sampo.peers.ClusterTestBase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that only the peer that receives a request calls a model server. */
 @Tag("long")
-@Timeout(600)
 class InferenceClusterTest extends ClusterTestBase {
   private static final int COUNT = 12;
 

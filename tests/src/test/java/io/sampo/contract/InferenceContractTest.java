@@ -158,8 +158,8 @@ class InferenceContractTest {
   void cachesQueriesButNotPoints() {
     var query = "{'query': %s}".formatted(text("cached"));
 
-    assertThat(tokens(ok("POST", QUERY, query), "mock/m")).isEqualTo(1);
-    assertThat(ok("POST", QUERY, query).json().has("usage")).isFalse();
+    assertThat(tokens(query(query), "mock/m")).isEqualTo(1);
+    assertThat(query(query).json().has("usage")).isFalse();
     assertThat(tokens(upsert("mock/m", "cached"), "mock/m")).isEqualTo(1);
 
     assertThat(models.drainCalls()).hasSize(2);
@@ -171,9 +171,7 @@ class InferenceContractTest {
 
   @Test
   void passesOptionsOnAndShortensVectors() {
-    ok(
-        "PUT",
-        C + "/points?wait=true",
+    write(
         "{'points': [{'id': 0, 'vector': {'text': 'ab', 'model': 'mock/wide', 'options': {'mrl': 3, 'task': 'x'}}}]}");
 
     assertThat(vector(0)).isEqualTo("[1.0,1.0,0.0]");
@@ -189,8 +187,7 @@ class InferenceContractTest {
           {'id': 1, 'vector': {'s': {'object': {'x': 'aa'}, 'model': 'sparse'}}}]}\
         """;
     var token = JWT.create().withSubject("alice").sign(Algorithm.HMAC256(API_KEY));
-
-    var written = ok("PUT", C + "/points?wait=true", points);
+    var written = write(points);
     var found =
         rest.with("api-key", token)
             .post(QUERY, "{'query': {'text': 'a', 'model': 'sparse'}, 'using': 's'}");
@@ -247,7 +244,7 @@ class InferenceContractTest {
     assertThat(response.headers().get("retry-after")).isEqualTo(status == 429 ? "7" : null);
     // A rejected call is halved, until it has one input.
     assertThat(models.drainCalls()).hasSize(model.matches(".*status-(400|422)") ? 2 : 1);
-    assertThat(ids(ok("POST", QUERY, "{}"))).isEmpty();
+    assertThat(found("{}")).isEmpty();
     assertThat(server.output()).doesNotContain("secret");
   }
 
@@ -258,7 +255,7 @@ class InferenceContractTest {
 
     assertThat(error(update)).contains("'Inference by provider `mock`' timed out after 1s");
     assertThat(error(query)).contains("'Inference by the inference service' timed out after 1s");
-    assertThat(ids(ok("POST", QUERY, "{}"))).isEmpty();
+    assertThat(found("{}")).isEmpty();
     assertThat(tokens(upsert("mock/m", "a"), "mock/m")).isEqualTo(1);
   }
 
@@ -267,9 +264,8 @@ class InferenceContractTest {
     var slow = Waits.start(() -> upsert("mock/held", "a"));
     models.arrived.acquireUninterruptibly();
 
-    ok("PUT", C + "/points?wait=true", "{'points': [{'id': 5, 'vector': [1, 0, 0]}]}");
-    assertThat(ids(ok("POST", QUERY, "{'query': %s}".formatted(text("a meanwhile")))))
-        .containsExactly(5);
+    write("{'points': [{'id': 5, 'vector': [1, 0, 0]}]}");
+    assertThat(found("{'query': %s}".formatted(text("a meanwhile")))).containsExactly(5);
 
     assertThat(slow).isNotDone();
     models.gate.release();
@@ -287,7 +283,7 @@ class InferenceContractTest {
           {'id': 3, 'vector': {'text': 'a', 'model': 'elsewhere', 'options': {'mock-api-key': 'own-secret'}}}]}\
         """;
 
-    client.call("PUT", C + "/points?wait=true", points);
+    client.upsert(C, points);
 
     var secret = Pattern.compile("\\w+-secret");
     assertThat(models.drainCalls())
@@ -338,22 +334,16 @@ class InferenceContractTest {
 
   @Test
   void strictModeAppliesBeforeAndAfterEmbedding() {
-    ok(
-        "PATCH",
+    rest.patch(
         C,
         "{'strict_mode_config': {'enabled': true, 'upsert_max_batchsize': 1, 'max_query_limit': 10, 'sparse_config': {'s': {'max_length': 2}}}}");
 
     assertThat(rest.put(C + "/points", points("mock/m", "a", "b")).status()).isEqualTo(400);
-    assertThat(rest.post(QUERY, "{'query': %s, 'limit': 11}".formatted(text("strict"))).status())
-        .isEqualTo(400);
+    rest.post(QUERY, "{'query': %s, 'limit': 11}".formatted(text("strict"))).require(400);
     assertThat(rest.put("/collections/none/points", points("mock/m", "a")).status()).isEqualTo(404);
     assertThat(models.drainCalls()).isEmpty();
-    assertThat(
-            error(
-                rest.put(
-                    C + "/points",
-                    "{'points': [{'id': 0, 'vector': {'s': {'text': 'a', 'model': 'sparse'}}}]}")))
-        .contains("Sparse vector");
+    var sparse = "{'points': [{'id': 0, 'vector': {'s': {'text': 'a', 'model': 'sparse'}}}]}";
+    assertThat(error(rest.put(C + "/points", sparse))).contains("Sparse vector");
   }
 
   @Test
@@ -372,13 +362,13 @@ class InferenceContractTest {
   @Test
   void reranksTheMergedPrefetches() {
     upsert("mock/m", "aaaa!", "aaa!!!", "aa", "b!!", "c!!!!!", "aaa!!!");
-    ok("PUT", C + "/points?wait=true", "{'points': [{'id': 6, 'vector': [9, 0, 0]}]}");
+    write("{'points': [{'id': 6, 'vector': [9, 0, 0]}]}");
     models.drainCalls();
     var prefetch =
         "'prefetch': [{'query': [1, 0, 0], 'limit': 5}, {'query': [1, 9, 0], 'limit': 3}], "
             + rerank("text");
 
-    var all = ok("POST", QUERY, "{%s, 'with_payload': true}".formatted(prefetch));
+    var all = query("{%s, 'with_payload': true}".formatted(prefetch));
 
     assertThat(all.json().findValues("score")).map(JsonNode::asInt).containsExactly(3, 3, 2, 1, 0);
     assertThat(all.json().findValuesAsText("text"))
@@ -390,51 +380,34 @@ class InferenceContractTest {
             call.path().equals("/v1/rerank")
                 && call.body().path("query").asText().equals("q")
                 && !call.body().has("field"));
-    assertThat(ids(ok("POST", QUERY, "{%s, 'offset': 2, 'limit': 1}".formatted(prefetch))))
-        .containsExactly(3);
+    assertThat(found("{%s, 'offset': 2, 'limit': 1}".formatted(prefetch))).containsExactly(3);
     assertThat(
-            ids(
-                ok(
-                    "POST",
-                    QUERY,
-                    "{%s, 'score_threshold': 1, 'filter': {'must_not': {'has_id': [1, 5]}}}"
-                        .formatted(prefetch))))
+            found(
+                "{%s, 'score_threshold': 1, 'filter': {'must_not': {'has_id': [1, 5]}}}"
+                    .formatted(prefetch)))
         .containsExactly(4, 3, 0);
     assertThat(
-            ids(
-                ok(
-                    "POST",
-                    QUERY,
-                    "{'prefetch': {%s, 'limit': 3}, 'query': [0, 1, 0], 'limit': 1}"
-                        .formatted(prefetch))))
+            found(
+                "{'prefetch': {%s, 'limit': 3}, 'query': [0, 1, 0], 'limit': 1}"
+                    .formatted(prefetch)))
         .containsExactly(3);
-    assertThat(
-            ok(
-                    "POST",
-                    QUERY + "/groups",
-                    "{%s, 'group_by': 'text', 'limit': 2}".formatted(prefetch))
-                .json()
-                .at("/result/groups"))
+    var grouped = "{%s, 'group_by': 'text', 'limit': 2}".formatted(prefetch);
+    assertThat(ok("POST", QUERY + "/groups", grouped).result().path("groups"))
         .map(group -> group.path("id").asText())
         .containsExactly("c!!!!!", "aaa!!!");
   }
 
   @Test
   void reranksByNestedFieldsInABatchLargerThanTheQueue() {
-    ok(
-        "PUT",
-        C + "/points?wait=true",
+    write(
         """
         {'points': [{'id': 0, 'vector': {}, 'payload': {'a': [{'b': ['!', 4, '!']}, {'b': '!'}]}},
           {'id': 1, 'vector': {}, 'payload': {'a': [{'b': '!!'}]}}]}\
         """);
     var query = "{'prefetch': {}, %s}".formatted(rerank("a[].b"));
 
-    var batch =
-        ok(
-            "POST",
-            QUERY + "/batch",
-            "{'searches': [%s]}".formatted(String.join(",", Collections.nCopies(140, query))));
+    var searches = "{'searches': %s}".formatted(Collections.nCopies(140, query));
+    var batch = ok("POST", QUERY + "/batch", searches);
 
     assertThat(batch.result())
         .hasSize(140)
@@ -534,18 +507,10 @@ class InferenceContractTest {
       }
       var image =
           Points.Image.newBuilder().setImage(ValueFactory.value("a")).setModel("clip").build();
-      var query =
-          Points.QueryPoints.newBuilder()
-              .setCollectionName("c")
-              .addPrefetch(
-                  Points.PrefetchQuery.newBuilder()
-                      .setQuery(QueryFactory.nearest(image))
-                      .setLimit(2))
-              .setQuery(
-                  QueryFactory.nearest(
-                      document("q", "mock/ranker")
-                          .putOptions("field", ValueFactory.value("text"))
-                          .build()));
+      var reranker = document("q", "mock/ranker").putOptions("field", ValueFactory.value("text"));
+      var prefetch = Points.PrefetchQuery.newBuilder().setQuery(QueryFactory.nearest(image));
+      var query = Points.QueryPoints.newBuilder().setCollectionName("c");
+      query.addPrefetch(prefetch.setLimit(2)).setQuery(QueryFactory.nearest(reranker.build()));
 
       var written = stub.upsert(upsert.build()).get();
       var found = stub.query(query.build()).get();
@@ -578,12 +543,16 @@ class InferenceContractTest {
   }
 
   private static String points(String model, String... texts) {
-    var point = "{'id': %d, 'vector': {'text': '%s', 'model': '%s'}, 'payload': {'text': '%2$s'}}";
-    return Json.points(0, texts.length, id -> point.formatted(id, texts[id], model));
+    return Json.points(
+        0,
+        texts.length,
+        id ->
+            "{'id': %d, 'vector': {'text': '%s', 'model': '%s'}, 'payload': {'text': '%2$s'}}"
+                .formatted(id, texts[id], model));
   }
 
   private static Response upsert(String model, String... texts) {
-    return ok("PUT", C + "/points?wait=true", points(model, texts));
+    return write(points(model, texts));
   }
 
   private static String vector(int id) {
@@ -593,6 +562,18 @@ class InferenceContractTest {
 
   private static Response ok(String method, String path, String body) {
     return rest.send(method, path, body).require(200);
+  }
+
+  private static Response write(String points) {
+    return ok("PUT", C + "/points?wait=true", points);
+  }
+
+  private static Response query(String body) {
+    return ok("POST", QUERY, body);
+  }
+
+  private static List<Integer> found(String query) {
+    return ids(query(query));
   }
 
   private static String error(Response response) {

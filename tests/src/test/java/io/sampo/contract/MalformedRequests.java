@@ -1,17 +1,12 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.util.JsonFormat;
-import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.sampo.harness.GrpcClients;
 import io.sampo.harness.Json;
 import io.sampo.harness.RawHttpClient;
 import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -42,8 +37,8 @@ final class MalformedRequests implements Closeable {
 
   private static final String TOY = "toy";
   private static final String NEW = "new";
+  private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
   private static final String CREATION = "PUT /collections/{c}";
-  private static final long DEADLINE_SECONDS = 30;
 
   /** Error texts of expected rejections, which do not indicate a server bug. */
   private static final String NO_MESSAGE = "failed to decode Protobuf message";
@@ -55,14 +50,14 @@ final class MalformedRequests implements Closeable {
 
   private final Rest server;
   private final RawHttpClient http;
-  private final ManagedChannel channel;
+  private final GrpcTarget grpc;
   private final long seed;
   private final List<String> faults = new ArrayList<>();
 
   MalformedRequests(URI rest, int grpcPort, long seed) {
     this.server = Rest.at(rest);
     this.http = new RawHttpClient(rest);
-    this.channel = GrpcClients.channel(grpcPort);
+    this.grpc = new GrpcTarget(grpcPort);
     this.seed = seed;
   }
 
@@ -81,11 +76,11 @@ final class MalformedRequests implements Closeable {
     fill(TOY);
     var before = state();
     var stats = new ArrayList<Stats>();
-    var rest = rest();
-    rest.keySet().removeIf(kind -> !kind.contains(only));
-    var grpc = grpc();
-    grpc.keySet().removeIf(kind -> !kind.contains(only));
-    for (var kind : rest.entrySet()) {
+    var bodies = bodies();
+    bodies.keySet().removeIf(kind -> !kind.contains(only));
+    var messages = messages();
+    messages.keySet().removeIf(kind -> !kind.contains(only));
+    for (var kind : bodies.entrySet()) {
       stats.add(rest(kind.getKey(), kind.getValue(), each));
       var after = state();
       if (!after.equals(before)) {
@@ -95,7 +90,7 @@ final class MalformedRequests implements Closeable {
         before = after;
       }
     }
-    for (var kind : grpc.entrySet()) {
+    for (var kind : messages.entrySet()) {
       stats.add(grpc(kind.getKey(), kind.getValue(), each));
     }
     if (!state().equals(before)) {
@@ -108,7 +103,7 @@ final class MalformedRequests implements Closeable {
     server.call("PUT", "/collections/" + collection, "{'vectors':{'size':4,'distance':'Dot'}}");
     var points =
         "{'points':[{'id':1,'vector':[1,0,0,0],'payload':{'k':'a'}},{'id':2,'vector':[0,1,0,0],'payload':{'k':'b'}}]}";
-    server.call("PUT", "/collections/" + collection + "/points?wait=true", points);
+    server.upsert("/collections/" + collection, points);
   }
 
   /** Returns the observable state of the collection that must not change. */
@@ -119,17 +114,13 @@ final class MalformedRequests implements Closeable {
   }
 
   /** Returns valid request bodies, keyed by method and path template. */
-  private static Map<String, List<String>> rest() {
+  private static Map<String, List<String>> bodies() {
     var kinds = new TreeMap<String, List<String>>();
-    for (var file : OracleFile.REST) {
-      for (var scenario : OracleFile.load(file).scenarios().values()) {
-        for (var step : scenario) {
-          var body = step.body().orElse("").strip();
-          var path = step.path().split("\\?", 2)[0];
-          if (step.status().equals("200") && body.startsWith("{") && body.length() > 2) {
-            kinds.computeIfAbsent(kind(step.method(), path), _ -> new ArrayList<>()).add(body);
-          }
-        }
+    for (var step : OracleFile.stepsOf(OracleFile.REST)) {
+      var body = step.body().orElse("").strip();
+      var path = step.path().split("\\?", 2)[0];
+      if (step.status().equals("200") && body.startsWith("{") && body.length() > 2) {
+        kinds.computeIfAbsent(kind(step.method(), path), _ -> new ArrayList<>()).add(body);
       }
     }
     return kinds;
@@ -155,12 +146,10 @@ final class MalformedRequests implements Closeable {
       var name = broken ? KEPT : kind.equals(CREATION) ? NEW : TOY;
       var path = parts[1].replace("{c}", name);
       long start = System.nanoTime();
-      var response =
-          http.sendBytes(
-              parts[0], path, Map.of("Content-Type", "application/json"), Optional.of(sent));
+      var response = http.send(parts[0], path, JSON, Optional.of(sent), Waits.LIMIT);
       slowest = Math.max(slowest, System.nanoTime() - start);
       if (name.equals(NEW) && response.status() == 200) {
-        http.send("DELETE", path, Optional.empty());
+        server.delete(path);
       }
       if (!isFine(response, broken)) {
         faults.add(
@@ -180,25 +169,14 @@ final class MalformedRequests implements Closeable {
   }
 
   /** Returns valid gRPC messages, keyed by method. */
-  private Map<String, List<byte[]>> grpc() throws IOException {
-    var services = new ReflectedServices(channel).all();
+  private Map<String, List<byte[]>> messages() {
     var kinds = new TreeMap<String, List<byte[]>>();
-    for (var scenario : OracleFile.load(OracleFile.GRPC.getFirst()).scenarios().values()) {
-      for (var step : scenario) {
-        var method =
-            Objects.requireNonNull(services.get(step.service())).findMethodByName(step.rpc());
-        var message = DynamicMessage.newBuilder(method.getInputType());
-        var name = method.getInputType().findFieldByName("collection_name");
-        JsonFormat.parser().merge(step.request().toString(), message);
-        if (name != null) {
-          message.setField(name, TOY);
-        }
-        var bytes = message.build().toByteArray();
-        if (bytes.length > 1) {
-          kinds
-              .computeIfAbsent(step.service() + "/" + step.rpc(), _ -> new ArrayList<>())
-              .add(bytes);
-        }
+    for (var step : OracleFile.stepsOf(OracleFile.GRPC)) {
+      var message = grpc.parse(step.service(), step.rpc(), step.request());
+      var name = message.getDescriptorForType().findFieldByName("collection_name");
+      var bytes = (name == null ? message : message.setField(name, TOY)).build().toByteArray();
+      if (bytes.length > 1) {
+        kinds.computeIfAbsent(step.service() + "/" + step.rpc(), _ -> new ArrayList<>()).add(bytes);
       }
     }
     return kinds;
@@ -210,7 +188,7 @@ final class MalformedRequests implements Closeable {
     for (int i = 0; i < each; i++) {
       var sent = damaged(messages.get(random.nextInt(messages.size())), random);
       long start = System.nanoTime();
-      var status = call(kind, sent);
+      var status = statusOf(kind, sent);
       slowest = Math.max(slowest, System.nanoTime() - start);
       if (!isFine(status)) {
         faults.add("%s %s: %s".formatted(kind, shown(sent), status));
@@ -237,24 +215,13 @@ final class MalformedRequests implements Closeable {
       case OK, INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, UNIMPLEMENTED, FAILED_PRECONDITION ->
           true;
       case INTERNAL -> text.startsWith(NO_MESSAGE) || text.contains(NO_INFERENCE);
-      case CANCELLED,
-          UNKNOWN,
-          DEADLINE_EXCEEDED,
-          PERMISSION_DENIED,
-          RESOURCE_EXHAUSTED,
-          ABORTED,
-          OUT_OF_RANGE,
-          UNAVAILABLE,
-          DATA_LOSS,
-          UNAUTHENTICATED ->
-          false;
+      default -> false;
     };
   }
 
-  private Status call(String method, byte[] message) {
+  private Status statusOf(String method, byte[] message) {
     try {
-      var options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
-      ClientCalls.blockingUnaryCall(channel, GrpcClients.rawMethod(method), options, message);
+      grpc.send(method, message);
       return Status.OK;
     } catch (StatusRuntimeException e) {
       return e.getStatus();
@@ -272,6 +239,6 @@ final class MalformedRequests implements Closeable {
   @Override
   public void close() throws IOException {
     http.close();
-    channel.shutdownNow();
+    grpc.close();
   }
 }

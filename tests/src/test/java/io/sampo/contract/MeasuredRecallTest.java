@@ -45,10 +45,8 @@ class MeasuredRecallTest {
          'hnsw_config':{'m':4,'ef_construct':10,'full_scan_threshold':10},
          'optimizers_config':{'indexing_threshold':10}}\
         """);
-    server.call(
-        "PUT",
-        COLLECTION + "/points?wait=true",
-        Json.points(0, POINTS, id -> "{'id':%d,'vector':%s}".formatted(id, vector())));
+    server.upsert(
+        COLLECTION, Json.points(0, POINTS, id -> "{'id':%d,'vector':%s}".formatted(id, vector())));
     Waits.untilTrue(
         "all points are indexed",
         () -> server.read(COLLECTION).path("indexed_vectors_count").asInt() >= POINTS);
@@ -99,7 +97,7 @@ class MeasuredRecallTest {
         .isCloseTo(untuned, Offset.offset(5 * poor.path("standard_error").asDouble()));
     assertThat(server.read("/issues").toString()).contains("LOW_RECALL/c//unfiltered");
 
-    server.call("PATCH", COLLECTION, "{'metadata':{'sampo_recall':0.95}}");
+    server.patch(COLLECTION, "{'metadata':{'sampo_recall':0.95}}");
     searchUntil(
         "", entry -> !entry.path("beams").isEmpty() && entry.path("samples").asInt() >= SAMPLES);
     assertThat(actualRecall("")).isGreaterThan(0.93);
@@ -109,7 +107,7 @@ class MeasuredRecallTest {
     // Without a target, the beam in one of several shards is three quarters wider than the limit.
     assertThat(actualRecall(",'params':{'hnsw_ef':17}")).isEqualTo(untuned);
 
-    server.call("PATCH", COLLECTION, "{'metadata':{'sampo_recall':null}}");
+    server.patch(COLLECTION, "{'metadata':{'sampo_recall':null}}");
     assertThat(actualRecall("")).isEqualTo(untuned);
     searchUntil(
         ",'filter':{'must':{'is_empty':{'key':'k'}}}", entry -> entry.path("filtered").asBoolean());

@@ -15,7 +15,6 @@ import io.grpc.StatusRuntimeException;
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.WithPayloadSelectorFactory;
-import io.qdrant.client.WithVectorsSelectorFactory;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Collections.HnswConfigDiff;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
@@ -61,32 +60,22 @@ class OfficialClientContractTest {
     for (var name : done(client.listCollectionsAsync())) {
       done(client.deleteCollectionAsync(name));
     }
-    done(
-        client.createCollectionAsync(
-            ANIMALS, VectorParams.newBuilder().setSize(4).setDistance(Distance.Cosine).build()));
-    var written =
-        done(
-            client.upsertAsync(
-                ANIMALS,
-                List.of(
-                    point(id(1), List.of(1f, 0f, 0f, 0f), Map.of("kind", value("cat"))),
-                    point(id(2), List.of(0f, 2f, 0f, 0f), Map.of("kind", value("dog"))),
-                    point(id(3), List.of(0.9f, 0.1f, 0f, 0f), Map.of("kind", value("cat"))),
-                    point(id(SOME), List.of(0f, 0f, 0f, 3f), Map.of()))));
-    assertThat(written.getStatus()).isEqualTo(UpdateStatus.Completed);
+    var params = VectorParams.newBuilder().setSize(4).setDistance(Distance.Cosine);
+    done(client.createCollectionAsync(ANIMALS, params.build()));
+    var points =
+        List.of(
+            point(id(1), List.of(1f, 0f, 0f, 0f), Map.of("kind", value("cat"))),
+            point(id(2), List.of(0f, 2f, 0f, 0f), Map.of("kind", value("dog"))),
+            point(id(3), List.of(0.9f, 0.1f, 0f, 0f), Map.of("kind", value("cat"))),
+            point(id(SOME), List.of(0f, 0f, 0f, 3f), Map.of()));
+    assertThat(done(client.upsertAsync(ANIMALS, points)).getStatus())
+        .isEqualTo(UpdateStatus.Completed);
   }
 
   @Test
   void findsWhatItIsNearTo() {
-    var hits =
-        done(
-            client.queryAsync(
-                QueryPoints.newBuilder()
-                    .setCollectionName(ANIMALS)
-                    .setQuery(nearest(1f, 0f, 0f, 0f))
-                    .setLimit(2)
-                    .setWithPayload(WithPayloadSelectorFactory.enable(true))
-                    .build()));
+    var query = nearFirst().setLimit(2).setWithPayload(WithPayloadSelectorFactory.enable(true));
+    var hits = done(client.queryAsync(query.build()));
     assertThat(hits).extracting(ScoredPoint::getId).containsExactly(id(1), id(3));
     assertThat(hits.getFirst().getScore()).isEqualTo(1);
     assertThat(hits.getFirst().getPayloadMap()).isEqualTo(Map.of("kind", value("cat")));
@@ -95,49 +84,26 @@ class OfficialClientContractTest {
   @Test
   void findsOnlyWhatTheFilterLetsThrough() {
     var dogs = Filter.newBuilder().addMust(matchKeyword("kind", "dog")).build();
-    var hits =
-        done(
-            client.queryAsync(
-                QueryPoints.newBuilder()
-                    .setCollectionName(ANIMALS)
-                    .setQuery(nearest(1f, 0f, 0f, 0f))
-                    .setFilter(dogs)
-                    .build()));
+    var hits = done(client.queryAsync(nearFirst().setFilter(dogs).build()));
     assertThat(hits).extracting(ScoredPoint::getId).containsExactly(id(2));
     assertThat(done(client.countAsync(ANIMALS, dogs, true))).isEqualTo(1);
   }
 
   @Test
   void scrollsPageByPage() {
-    var first =
-        done(
-            client.scrollAsync(
-                ScrollPoints.newBuilder().setCollectionName(ANIMALS).setLimit(3).build()));
+    var first = done(client.scrollAsync(scroll().setLimit(3).build()));
     assertThat(first.getResultList())
         .extracting(RetrievedPoint::getId)
         .containsExactly(id(1), id(2), id(3));
     assertThat(first.getNextPageOffset()).isEqualTo(id(SOME));
-    var second =
-        done(
-            client.scrollAsync(
-                ScrollPoints.newBuilder()
-                    .setCollectionName(ANIMALS)
-                    .setOffset(first.getNextPageOffset())
-                    .build()));
+    var second = done(client.scrollAsync(scroll().setOffset(first.getNextPageOffset()).build()));
     assertThat(second.getResultList()).extracting(RetrievedPoint::getId).containsExactly(id(SOME));
     assertThat(second.hasNextPageOffset()).isFalse();
   }
 
   @Test
   void givesBackVectorsInBothFields() {
-    var point =
-        done(client.retrieveAsync(
-                ANIMALS,
-                List.of(id(2)),
-                WithPayloadSelectorFactory.enable(false),
-                WithVectorsSelectorFactory.enable(true),
-                null))
-            .getFirst();
+    var point = done(client.retrieveAsync(ANIMALS, List.of(id(2)), false, true, null)).getFirst();
     var vector = point.getVectors().getVector();
     assertThat(vector.getDense().getDataList()).containsExactly(0f, 1f, 0f, 0f);
     @SuppressWarnings("deprecation") // older clients read only this field
@@ -191,14 +157,9 @@ class OfficialClientContractTest {
 
   @Test
   void collectionInfoWarnsOfIgnoredSettings() {
-    done(
-        client.createCollectionAsync(
-            "warned",
-            VectorParams.newBuilder()
-                .setSize(2)
-                .setDistance(Distance.Dot)
-                .setHnswConfig(HnswConfigDiff.newBuilder().setInlineStorage(true))
-                .build()));
+    var params = VectorParams.newBuilder().setSize(2).setDistance(Distance.Dot);
+    params.setHnswConfig(HnswConfigDiff.newBuilder().setInlineStorage(true));
+    done(client.createCollectionAsync("warned", params.build()));
 
     var warnings = done(client.getCollectionInfoAsync("warned")).getWarningsList();
     assertThat(warnings).hasSize(1);
@@ -217,11 +178,16 @@ class OfficialClientContractTest {
   }
 
   private static List<PointId> ids() {
-    return done(client.scrollAsync(ScrollPoints.newBuilder().setCollectionName(ANIMALS).build()))
-        .getResultList()
-        .stream()
-        .map(RetrievedPoint::getId)
-        .toList();
+    var points = done(client.scrollAsync(scroll().build())).getResultList();
+    return points.stream().map(RetrievedPoint::getId).toList();
+  }
+
+  private static ScrollPoints.Builder scroll() {
+    return ScrollPoints.newBuilder().setCollectionName(ANIMALS);
+  }
+
+  private static QueryPoints.Builder nearFirst() {
+    return QueryPoints.newBuilder().setCollectionName(ANIMALS).setQuery(nearest(1f, 0f, 0f, 0f));
   }
 
   private static Map<String, Value> payload(long id) {

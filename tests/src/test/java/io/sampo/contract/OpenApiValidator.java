@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import java.util.ArrayList;
+import io.sampo.harness.Json;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Validates responses against the server's own OpenAPI document. Not thread-safe.
@@ -62,35 +63,19 @@ final class OpenApiValidator {
    */
   private Optional<String> template(String path) {
     var segments = segments(path.split("\\?", 2)[0]);
-    var matching = new ArrayList<String>();
-    description
-        .path("paths")
-        .fieldNames()
-        .forEachRemaining(name -> {
-          if (matches(segments(name), segments)) {
-            matching.add(name);
-          }
-        });
-    return matching.stream()
-        .min(
-            Comparator.comparingLong(
-                name -> segments(name).stream().filter(part -> part.startsWith("{")).count()));
+    return Json.names(description.path("paths")).stream()
+        .filter(name -> matches(segments(name), segments))
+        .min(Comparator.comparingLong(name -> name.chars().filter(c -> c == '{').count()));
+  }
+
+  private static boolean matches(List<String> template, List<String> path) {
+    return template.size() == path.size()
+        && IntStream.range(0, path.size())
+            .allMatch(i -> template.get(i).startsWith("{") || template.get(i).equals(path.get(i)));
   }
 
   private static List<String> segments(String path) {
     return Arrays.stream(path.split("/")).filter(part -> !part.isEmpty()).toList();
-  }
-
-  private static boolean matches(List<String> template, List<String> path) {
-    if (template.size() != path.size()) {
-      return false;
-    }
-    for (int i = 0; i < path.size(); i++) {
-      if (!template.get(i).startsWith("{") && !template.get(i).equals(path.get(i))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** Returns the response schema, together with the component schemas that it references. */

@@ -1,14 +1,13 @@
 package io.sampo.contract;
 
+import com.google.common.io.Resources;
 import io.sampo.harness.Json;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The scenarios of one oracle file, each a list of steps that run in order on an empty server.
@@ -74,12 +73,15 @@ public record OracleFile(String name, Map<String, List<OracleStep>> scenarios) {
   }
 
   private static List<String> lines(String name) {
-    var resource = "/oracle/" + name + ".jsonl";
-    try (var in =
-        Objects.requireNonNull(OracleFile.class.getResourceAsStream(resource), resource)) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(resource, e);
-    }
+    var resource = Resources.getResource("oracle/" + name + ".jsonl");
+    return Uncheck.get(() -> Resources.readLines(resource, StandardCharsets.UTF_8));
+  }
+
+  /** Returns the steps of all scenarios of these files. */
+  static List<OracleStep> stepsOf(List<String> names) {
+    return names.stream()
+        .flatMap(name -> load(name).scenarios().values().stream())
+        .flatMap(List::stream)
+        .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.contract;
 
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -55,9 +56,10 @@ public final class OracleMain {
     for (var file : files) {
       try (OracleTarget target =
           OracleFile.GRPC.contains(file)
-              ? new GrpcTarget(url.getHost(), grpcPort)
+              ? new GrpcTarget(
+                  NettyChannelBuilder.forAddress(url.getHost(), grpcPort).usePlaintext().build())
               : new RestTarget(url)) {
-        report.add(file, new OracleReplay(target).run(OracleFile.load(file)));
+        report.replay(target, List.of(file));
         if (target instanceof RestTarget rest) {
           rest.violations().forEach(each -> System.out.println("not as described: " + each));
         }

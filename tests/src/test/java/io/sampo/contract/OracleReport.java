@@ -1,28 +1,56 @@
 package io.sampo.contract;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Counts passes and failures per file and tier, and prints them as a table. */
+/** Replays oracle files against a server, and counts passes and failures per file and tier. */
 public final class OracleReport {
-  private final Map<String, List<OracleReplay.Outcome>> byFile = new LinkedHashMap<>();
+  private final Map<String, List<Outcome>> byFile = new LinkedHashMap<>();
 
-  public void add(String file, List<OracleReplay.Outcome> outcomes) {
-    byFile.computeIfAbsent(file, _ -> new ArrayList<>()).addAll(outcomes);
+  /**
+   * The outcome of one step.
+   *
+   * @param difference why it failed, or empty if the responses match
+   */
+  public record Outcome(OracleStep step, Optional<String> difference) {
+    public boolean passed() {
+      return difference.isEmpty();
+    }
+  }
+
+  /** Runs files; every scenario starts without collections and aliases. */
+  public OracleReport replay(OracleTarget target, List<String> files) throws IOException {
+    for (var file : files) {
+      var outcomes = byFile.computeIfAbsent(file, _ -> new ArrayList<>());
+      for (var scenario : OracleFile.load(file).scenarios().values()) {
+        target.reset();
+        scenario.forEach(step -> outcomes.add(new Outcome(step, difference(target, step))));
+      }
+    }
+    target.reset();
+    return this;
+  }
+
+  private static Optional<String> difference(OracleTarget target, OracleStep step) {
+    try {
+      return Comparison.difference(step, target.send(step));
+    } catch (IOException e) {
+      return Optional.of("no answer: " + e);
+    }
   }
 
   /** Returns the failed steps of a tier. */
-  public List<OracleReplay.Outcome> failures(int tier) {
-    return all().stream()
-        .filter(outcome -> outcome.step().tier() == tier && !outcome.passed())
-        .toList();
+  public List<Outcome> failures(int tier) {
+    return failures(step -> step.tier() == tier);
   }
 
   /** Returns the failed steps that match the predicate, in any tier. */
-  public List<OracleReplay.Outcome> failures(Predicate<OracleStep> steps) {
+  public List<Outcome> failures(Predicate<OracleStep> steps) {
     return all().stream()
         .filter(outcome -> !outcome.passed() && steps.test(outcome.step()))
         .toList();
@@ -42,7 +70,7 @@ public final class OracleReport {
   }
 
   /** Describes the failures, one paragraph per step. */
-  public static String details(List<OracleReplay.Outcome> failures) {
+  public static String details(List<Outcome> failures) {
     var details = new StringBuilder();
     for (var failure : failures) {
       details.append(failure.step()).append('\n');
@@ -52,11 +80,11 @@ public final class OracleReport {
     return details.toString();
   }
 
-  private List<OracleReplay.Outcome> all() {
+  private List<Outcome> all() {
     return byFile.values().stream().flatMap(List::stream).toList();
   }
 
-  private static String counts(String name, List<OracleReplay.Outcome> outcomes) {
+  private static String counts(String name, List<Outcome> outcomes) {
     return row(
         name,
         count(outcomes, 1, true),
@@ -65,7 +93,7 @@ public final class OracleReport {
         count(outcomes, 2, false));
   }
 
-  private static long count(List<OracleReplay.Outcome> outcomes, int tier, boolean passed) {
+  private static long count(List<Outcome> outcomes, int tier, boolean passed) {
     return outcomes.stream()
         .filter(outcome -> outcome.step().tier() == tier && outcome.passed() == passed)
         .count();

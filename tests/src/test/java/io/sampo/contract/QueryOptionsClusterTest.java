@@ -5,31 +5,20 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
-import io.sampo.peers.ClusterTestBase;
-import io.sampo.peers.LocalCluster;
+import io.sampo.peers.SharedClusterTestBase;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests optional query features and collection settings over REST and gRPC, with shards on three
  * peers. JSON is written with single quotes.
  */
-@Timeout(300)
-class QueryOptionsClusterTest extends ClusterTestBase {
+class QueryOptionsClusterTest extends SharedClusterTestBase {
   private static final String COLLECTION = "/collections/c";
   private static final String QUERY = COLLECTION + "/points/query";
-
-  private LocalCluster cluster;
-
-  @BeforeEach
-  void takeCluster() {
-    cluster = clusters.shared();
-  }
 
   @TestFactory
   Stream<DynamicTest> options() {
@@ -79,15 +68,12 @@ class QueryOptionsClusterTest extends ClusterTestBase {
     assertThat(status("POST", QUERY, request.formatted("[1]"))).isEqualTo(400);
     assertThat(status("POST", QUERY, request.formatted("[1,-1]"))).isEqualTo(400);
 
-    var hit =
-        grpc(
-                "Points",
-                "Query",
-                """
-                'prefetch':[{'limit':1},{'limit':2}],'query':{'dbsf':{'weights':[1,4]}},
-                'with_prefetch_scores':{'enable':true}\
-                """)
-            .at("/result/1");
+    var fused =
+        """
+        'prefetch':[{'limit':1},{'limit':2}],'query':{'dbsf':{'weights':[1,4]}},
+        'with_prefetch_scores':{'enable':true}\
+        """;
+    var hit = grpc("Points/Query", fused).at("/result/1");
     assertThat(hit.path("score").asDouble()).isEqualTo(2);
     assertThat(hit.path("prefetch")).isEqualTo(Json.quoted("[{},{'unscored':{}}]"));
   }
@@ -107,12 +93,8 @@ class QueryOptionsClusterTest extends ClusterTestBase {
     assertThat(results).map(one -> one.path("points").size()).containsExactly(0, 0, 2, 0, 0);
     assertThat(results.at("/0/error/point_id").asInt()).isEqualTo(77);
     assertThat(status("POST", QUERY + "/batch", batch.formatted("fail_batch"))).isEqualTo(404);
-    var error =
-        grpc(
-                "Points",
-                "QueryBatch",
-                "'on_error':'FailQuery','query_points':[{'query':{'nearest':{'id':{'num':77}}}}]")
-            .at("/result/0/error");
+    var faulty = "'on_error':'FailQuery','query_points':[{'query':{'nearest':{'id':{'num':77}}}}]";
+    var error = grpc("Points/QueryBatch", faulty).at("/result/0/error");
     assertThat(error.path("code").asText()).isEqualTo("PointNotFound");
     assertThat(error.at("/point_id/num").asInt()).isEqualTo(77);
   }
@@ -126,22 +108,18 @@ class QueryOptionsClusterTest extends ClusterTestBase {
     assertThat(status("POST", QUERY, request.formatted("[1,1]", "t", 0))).isEqualTo(422);
     assertThat(status("POST", QUERY, request.formatted("[1,1]", "t", "1,'exact':true")))
         .isEqualTo(422);
-    assertThat(grpc("Points", "Query", "'params':{'max_sparse_dims':1,'exact':true}").toString())
+    assertThat(grpc("Points/Query", "'params':{'max_sparse_dims':1,'exact':true}").toString())
         .contains("together with `exact`");
   }
 
   private void customScoresMustExceedTheThreshold() {
-    assertThat(
-            ids(
-                "{'query':{'recommend':{'positive':[[0]],'strategy':'sum_scores'}},"
-                    + "'score_threshold':-5}"))
-        .containsExactly(1, 2);
+    var query = "{'recommend':{'positive':[[0]],'strategy':'sum_scores'}}";
+    assertThat(ids("{'query':%s,'score_threshold':-5}".formatted(query))).containsExactly(1, 2);
   }
 
   private void indexSettingsAreReportedWithWarnings() {
     grpc(
-        "Collections",
-        "Update",
+        "Collections/Update",
         """
         'rescoring_strategy':'RescoringByShard','hnsw_config':
         {'indexing_effort':'IndexingEffortHigh','indexing_algorithm':'IndexingAlgorithmHnsw'}\
@@ -154,7 +132,7 @@ class QueryOptionsClusterTest extends ClusterTestBase {
 
     ok("PATCH", COLLECTION, "{'hnsw_config':{'ef_construct':77},'rescoring_strategy':'auto'}");
     ok("PATCH", COLLECTION, "{'hnsw_config':{'indexing_effort':'low'}}");
-    info = grpc("Collections", "Get", "").path("result");
+    info = grpc("Collections/Get", "").path("result");
     assertThat(info.at("/config/hnsw_config/ef_construct").asInt()).isEqualTo(77);
     assertThat(info.at("/config/hnsw_config/indexing_effort").asText()).endsWith("Low");
     assertThat(info.path("config").has("rescoring_strategy")).isFalse();
@@ -165,9 +143,7 @@ class QueryOptionsClusterTest extends ClusterTestBase {
 
   private void readsMustSelectTenants() {
     grpc(
-        "Collections",
-        "Update",
-        "'strict_mode_config':{'enabled':true,'require_tenant_filter':true}");
+        "Collections/Update", "'strict_mode_config':{'enabled':true,'require_tenant_filter':true}");
     assertThat(ids("{}")).as("without a tenant index").hasSize(9);
     ok(
         "PUT",
@@ -183,10 +159,8 @@ class QueryOptionsClusterTest extends ClusterTestBase {
             "/points/query",
             "/points/query/groups",
             "/points/search/matrix/pairs")) {
-      ok(
-          "POST",
-          COLLECTION + read,
-          request.formatted("{'must':{'key':'user','match':{'any':['u1']}}}"));
+      var selecting = "{'must':{'key':'user','match':{'any':['u1']}}}";
+      ok("POST", COLLECTION + read, request.formatted(selecting));
       for (var filter :
           List.of(
               "null",
@@ -217,22 +191,19 @@ class QueryOptionsClusterTest extends ClusterTestBase {
 
       assertThat(local.at("/config/rescoring_strategy").asText()).isEqualTo("auto");
       assertThat(history.path("version").asInt()).isEqualTo(writes);
-      assertThat(
-              ok("GET", "/cluster/telemetry?details_level=3", "")
-                  .at("/collections/r")
-                  .findValues("history"))
-          .containsExactly(history, history, history);
+      var replicas = ok("GET", "/cluster/telemetry?details_level=3", "").at("/collections/r");
+      assertThat(replicas.findValues("history")).containsExactly(history, history, history);
       generations.add(history.at("/generations/0/id"));
     }
     assertThat(generations).hasSize(2);
   }
 
   private void snapshotCallsNeedNotWait() {
-    assertThat(grpc("Snapshots", "Create", "'wait':false").fieldNames())
+    assertThat(grpc("Snapshots/Create", "'wait':false").fieldNames())
         .toIterable()
         .containsExactly("time");
     var name = awaitSnapshots(1).at("/0/name").asText();
-    grpc("Snapshots", "Delete", "'wait':false,'snapshot_name':'" + name + "'");
+    grpc("Snapshots/Delete", "'wait':false,'snapshot_name':'" + name + "'");
     awaitSnapshots(0);
   }
 
@@ -247,11 +218,12 @@ class QueryOptionsClusterTest extends ClusterTestBase {
     return ok("POST", QUERY, query).findValues("id").stream().map(JsonNode::asInt).toList();
   }
 
-  private JsonNode grpc(String service, String method, String fields) {
-    try (var target = new GrpcTarget("127.0.0.1", cluster.peer(0).process().grpcPort())) {
+  private JsonNode grpc(String method, String fields) {
+    var names = method.split("/", 2);
+    try (var target = new GrpcTarget(cluster.peer(0).process().grpcPort())) {
       var request =
           Json.quoted("{'collection_name':'c'" + (fields.isEmpty() ? "" : ",") + fields + "}");
-      return target.call("qdrant." + service, method, request).body();
+      return target.call("qdrant." + names[0], names[1], request).body();
     }
   }
 

@@ -7,17 +7,15 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Channel;
+import io.grpc.StatusException;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Discovers a server's services through gRPC reflection, using one stream per request. */
 public final class ReflectedServices {
@@ -69,33 +67,14 @@ public final class ReflectedServices {
   }
 
   private ServerReflectionResponse ask(ServerReflectionRequest request) {
-    var response = new CompletableFuture<ServerReflectionResponse>();
-    var requests =
-        ServerReflectionGrpc.newStub(channel)
-            .serverReflectionInfo(
-                new StreamObserver<ServerReflectionResponse>() {
-                  @Override
-                  public void onNext(ServerReflectionResponse message) {
-                    response.complete(message);
-                  }
-
-                  @Override
-                  public void onError(Throwable failure) {
-                    response.completeExceptionally(failure);
-                  }
-
-                  @Override
-                  public void onCompleted() {
-                    response.completeExceptionally(new IllegalStateException("no answer"));
-                  }
-                });
-    requests.onNext(request);
+    var stub = ServerReflectionGrpc.newBlockingV2Stub(channel);
+    var call = stub.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS).serverReflectionInfo();
     try {
-      return response.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException | ExecutionException | TimeoutException e) {
+      call.write(request);
+      call.halfClose();
+      return Objects.requireNonNull(call.read(), "no answer");
+    } catch (InterruptedException | StatusException e) {
       throw new IllegalStateException(request.toString(), e);
-    } finally {
-      requests.onCompleted();
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -69,13 +70,8 @@ class RestOracleContractTest {
   void answersWhatQdrantAnswers(@TempDir Path folder) throws IOException {
     try (var server = SampoProcess.start(folder);
         var target = new RestTarget(server.url())) {
-      var replay = new OracleReplay(target);
-      var report = new OracleReport();
-      for (var file : OracleFile.REST) {
-        report.add(file, replay.run(OracleFile.load(file)));
-      }
-      var examples = OracleFile.load(OracleFile.VERSION_1_20);
-      report.add(examples.name(), replay.run(examples));
+      var report = new OracleReport().replay(target, OracleFile.REST);
+      report.replay(target, List.of(OracleFile.VERSION_1_20));
       System.out.print(report.table());
       assertThat(target.violations()).isEmpty();
       var differing = report.failures(step -> !OTHERWISE.contains(step.name()));
@@ -94,11 +90,7 @@ class RestOracleContractTest {
     var threeShards = Map.of("QDRANT__STORAGE__COLLECTION__SHARD_NUMBER", "3");
     try (var server = SampoProcess.start(folder, threeShards);
         var target = new RestTarget(server.url())) {
-      var replay = new OracleReplay(target);
-      var report = new OracleReport();
-      for (var file : OracleFile.REST) {
-        report.add(file, replay.run(OracleFile.load(file)));
-      }
+      var report = new OracleReport().replay(target, OracleFile.REST);
       var failures =
           report.failures(step -> !OTHERWISE.contains(step.name()) && !showsShards(step)).stream()
               .filter(

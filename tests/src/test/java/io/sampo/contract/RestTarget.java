@@ -1,11 +1,10 @@
 package io.sampo.contract;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.sampo.harness.Json;
 import io.sampo.harness.RawHttpClient;
 import io.sampo.harness.Request;
 import io.sampo.harness.Rest;
+import io.sampo.harness.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -40,7 +39,10 @@ public final class RestTarget implements OracleTarget {
     if (step.body().isPresent()) {
       headers.putIfAbsent("Content-Type", "application/json");
     }
-    var response = respond(http.send(step.method(), step.path(), headers, step.body()));
+    var body = step.body().map(text -> text.getBytes(StandardCharsets.UTF_8));
+    var reply = http.send(step.method(), step.path(), headers, body, Waits.LIMIT);
+    var json = reply.text().startsWith("{") ? Json.parse(reply.text()) : Json.of(reply.text());
+    var response = new OracleResponse(Integer.toString(reply.status()), json, reply.headers());
     described.violation(step.method(), step.path(), response).ifPresent(violations::add);
     return response;
   }
@@ -48,33 +50,15 @@ public final class RestTarget implements OracleTarget {
   @Override
   public void reset() {
     for (var name : server.read("/collections").findValuesAsText("name")) {
-      server
-          .delete(
-              "/collections/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
-          .require(200);
+      var encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+      server.delete("/collections/" + encoded).require(200);
     }
     for (var alias : server.read("/aliases").findValuesAsText("alias_name")) {
-      var delete = Map.of("delete_alias", Map.of("alias_name", alias));
+      var actions = List.of(Map.of("delete_alias", Map.of("alias_name", alias)));
       server
-          .send(Request.of("POST", "/collections/aliases", "").members("actions", List.of(delete)))
+          .send(Request.of("POST", "/collections/aliases", "").members("actions", actions))
           .require(200);
     }
-  }
-
-  private static OracleResponse respond(RawHttpClient.Reply response) {
-    return new OracleResponse(
-        Integer.toString(response.status()), json(response.text()), response.headers());
-  }
-
-  private static JsonNode json(String text) {
-    if (text.startsWith("{")) {
-      try {
-        return Json.MAPPER.readTree(text);
-      } catch (IOException e) {
-        return TextNode.valueOf(text);
-      }
-    }
-    return TextNode.valueOf(text);
   }
 
   @Override

@@ -43,6 +43,7 @@ import io.qdrant.client.grpc.Points.UpdateStatus;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.sampo.harness.GrpcClients;
 import io.sampo.harness.Layout;
+import io.sampo.harness.Workers;
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
 import java.time.Duration;
@@ -50,8 +51,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -60,10 +59,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests shard keys on a three-process cluster, with the official client connected to each peer. */
-@Timeout(180)
 @Tag("extended")
 class ShardKeyClusterTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -82,20 +79,11 @@ class ShardKeyClusterTest extends ClusterTestBase {
       clients.add(GrpcClients.official(peer.process().grpcPort()));
       peers.add(peer.id());
     }
-    done(
-        clients
-            .getFirst()
-            .createCollectionAsync(
-                CreateCollection.newBuilder()
-                    .setCollectionName(NAME)
-                    .setVectorsConfig(
-                        VectorsConfig.newBuilder()
-                            .setParams(
-                                VectorParams.newBuilder().setSize(2).setDistance(Distance.Dot)))
-                    .setShardingMethod(ShardingMethod.Custom)
-                    .setShardNumber(2)
-                    .setReplicationFactor(2)
-                    .build()));
+    var vectors = VectorParams.newBuilder().setSize(2).setDistance(Distance.Dot);
+    var creation = CreateCollection.newBuilder().setCollectionName(NAME).setShardNumber(2);
+    creation.setShardingMethod(ShardingMethod.Custom).setReplicationFactor(2);
+    creation.setVectorsConfig(VectorsConfig.newBuilder().setParams(vectors));
+    done(clients.getFirst().createCollectionAsync(creation.build()));
   }
 
   @AfterEach
@@ -121,14 +109,10 @@ class ShardKeyClusterTest extends ClusterTestBase {
         first.createPayloadIndexAsync(
             NAME, "n", PayloadSchemaType.Integer, null, true, null, null));
 
-    create(clients.get(1), CreateShardKey.newBuilder().setShardKey(RED));
+    create(clients.get(1), key(RED));
     create(
         clients.get(2),
-        CreateShardKey.newBuilder()
-            .setShardKey(SEVEN)
-            .setShardsNumber(1)
-            .setReplicationFactor(1)
-            .addPlacement(peers.get(2)));
+        key(SEVEN).setShardsNumber(1).setReplicationFactor(1).addPlacement(peers.get(2)));
 
     for (var client : clients) {
       assertThat(done(client.listShardKeysAsync(NAME)))
@@ -184,7 +168,7 @@ class ShardKeyClusterTest extends ClusterTestBase {
         .containsExactly(RED);
     assertThat(count(back, red())).isEqualTo(45);
     assertThat(scroll(back, ScrollPoints.newBuilder())).hasSize(45);
-    create(back, CreateShardKey.newBuilder().setShardKey(SEVEN));
+    create(back, key(SEVEN));
     assertThat(count(back, shardKeySelector(SEVEN))).isZero();
     assertThat(shards(back, SEVEN)).doesNotContain(3);
   }
@@ -199,19 +183,12 @@ class ShardKeyClusterTest extends ClusterTestBase {
         .isEqualTo(
             "Not found: Neither target shard key \"promoted\" nor fallback shard key \"red\" exist"
                 + " not found");
-    create(client, CreateShardKey.newBuilder().setShardKey(RED));
+    create(client, key(RED));
     upsert(client, 0, 5, selector);
 
-    done(
-        client.updateCollectionClusterSetupAsync(
-            UpdateCollectionClusterSetupRequest.newBuilder()
-                .setCollectionName(NAME)
-                .setCreateShardKey(
-                    CreateShardKey.newBuilder()
-                        .setShardKey(target)
-                        .setShardsNumber(1)
-                        .setInitialState(ReplicaState.Partial))
-                .build()));
+    var partial = key(target).setShardsNumber(1).setInitialState(ReplicaState.Partial);
+    var setup = UpdateCollectionClusterSetupRequest.newBuilder().setCollectionName(NAME);
+    done(client.updateCollectionClusterSetupAsync(setup.setCreateShardKey(partial).build()));
     upsert(clients.get(1), 5, 5, selector);
     for (var any : clients) {
       assertThat(count(any, selector)).isEqualTo(10);
@@ -222,9 +199,7 @@ class ShardKeyClusterTest extends ClusterTestBase {
         .contains("does not have enough active replicas");
 
     delete(client, target);
-    create(
-        client,
-        CreateShardKey.newBuilder().setShardKey(target).setInitialState(ReplicaState.Active));
+    create(client, key(target).setInitialState(ReplicaState.Active));
     upsert(clients.get(2), 20, 3, selector);
     for (var any : clients) {
       assertThat(count(any, selector)).isEqualTo(3);
@@ -237,12 +212,7 @@ class ShardKeyClusterTest extends ClusterTestBase {
   void keysThatAreMadeAtOnceAtAllPeersAreAllThere() {
     var asked = new ArrayList<ListenableFuture<CreateShardKeyResponse>>();
     for (long number = 0; number < 12; number++) {
-      var request =
-          CreateShardKeyRequest.newBuilder()
-              .setCollectionName(NAME)
-              .setRequest(CreateShardKey.newBuilder().setShardKey(shardKey(number)))
-              .build();
-      asked.add(clients.get((int) number % clients.size()).createShardKeyAsync(request));
+      asked.add(startCreation(clients.get((int) number % clients.size()), key(shardKey(number))));
     }
     asked.forEach(made -> assertThat(done(made).getResult()).isTrue());
 
@@ -261,47 +231,31 @@ class ShardKeyClusterTest extends ClusterTestBase {
   @Test
   @Tag("long")
   void noSearchFailsWhileKeysAreMade() {
-    create(
-        clients.getFirst(),
-        CreateShardKey.newBuilder().setShardKey(RED).setReplicationFactor(clients.size()));
+    create(clients.getFirst(), key(RED).setReplicationFactor(clients.size()));
     upsert(clients.getFirst(), 0, 5, red());
-    var made = new AtomicBoolean();
-    var searches =
-        clients.stream()
-            .map(client -> CompletableFuture.runAsync(() -> searchUntil(made, client)))
-            .toList();
-    try {
-      for (long number = 0; number < 6; number++) {
-        create(
-            clients.get((int) number % clients.size()),
-            CreateShardKey.newBuilder().setShardKey(shardKey(number)).setReplicationFactor(1));
+    try (var searches = new Workers()) {
+      clients.forEach(client -> searches.repeat(Duration.ZERO, _ -> search(client)));
+      for (int number = 0; number < 6; number++) {
+        create(clients.get(number % clients.size()), key(shardKey(number)).setReplicationFactor(1));
       }
-    } finally {
-      made.set(true);
     }
-    searches.forEach(search -> assertThat(search).succeedsWithin(LIMIT));
   }
 
-  private static void searchUntil(AtomicBoolean end, QdrantClient client) {
-    while (!end.get()) {
-      assertThat(done(client.queryAsync(topmost().build())))
-          .extracting(ScoredPoint::getId)
-          .containsExactly(id(4));
-    }
+  private static void search(QdrantClient client) {
+    assertThat(done(client.queryAsync(topmost().build())))
+        .extracting(ScoredPoint::getId)
+        .containsExactly(id(4));
   }
 
   private void rejectionsHaveTheCodesAndTextsOfQdrant() {
     var client = clients.getFirst();
-    var unknown = CreateShardKey.newBuilder().setShardKey(RED).addPlacement(4).build();
-    var failure =
-        catchThrowableOfType(
-            StatusRuntimeException.class, () -> create(client, unknown.toBuilder()));
+    var unknown = key(RED).addPlacement(4);
+    var failure = catchThrowableOfType(StatusRuntimeException.class, () -> create(client, unknown));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription())
         .isEqualTo("Bad request: Peer 4 does not exist");
-    var dead =
-        CreateShardKey.newBuilder().setShardKey(RED).setInitialState(ReplicaState.Dead).build();
-    assertThat(rejection(() -> create(client, dead.toBuilder())))
+    var dead = key(RED).setInitialState(ReplicaState.Dead);
+    assertThat(rejection(() -> create(client, dead)))
         .isEqualTo("Bad request: Initial state cannot be Dead, only Active or Partial are allowed");
     assertThat(rejection(() -> delete(client, RED)))
         .isEqualTo("Bad request: Sharding key \"red\" does not exist for collection " + NAME);
@@ -315,53 +269,39 @@ class ShardKeyClusterTest extends ClusterTestBase {
   }
 
   private static void create(QdrantClient client, CreateShardKey.Builder key) {
-    var made =
-        done(
-            client.createShardKeyAsync(
-                CreateShardKeyRequest.newBuilder()
-                    .setCollectionName(NAME)
-                    .setRequest(key)
-                    .build()));
-    assertThat(made.getResult()).isTrue();
+    assertThat(done(startCreation(client, key)).getResult()).isTrue();
+  }
+
+  private static ListenableFuture<CreateShardKeyResponse> startCreation(
+      QdrantClient client, CreateShardKey.Builder key) {
+    var request = CreateShardKeyRequest.newBuilder().setCollectionName(NAME).setRequest(key);
+    return client.createShardKeyAsync(request.build());
+  }
+
+  private static CreateShardKey.Builder key(ShardKey key) {
+    return CreateShardKey.newBuilder().setShardKey(key);
   }
 
   private static void delete(QdrantClient client, ShardKey key) {
-    var removed =
-        done(
-            client.deleteShardKeyAsync(
-                DeleteShardKeyRequest.newBuilder()
-                    .setCollectionName(NAME)
-                    .setRequest(DeleteShardKey.newBuilder().setShardKey(key))
-                    .build()));
-    assertThat(removed.getResult()).isTrue();
+    var request = DeleteShardKeyRequest.newBuilder().setCollectionName(NAME);
+    request.setRequest(DeleteShardKey.newBuilder().setShardKey(key));
+    assertThat(done(client.deleteShardKeyAsync(request.build())).getResult()).isTrue();
   }
 
   private static void upsert(QdrantClient client, long from, int count, ShardKeySelector selector) {
-    var points =
-        LongStream.range(from, from + count)
-            .mapToObj(id ->
-                PointStruct.newBuilder().setId(id(id)).setVectors(vectors(1f, (float) id)).build())
-            .toList();
-    var written =
-        done(
-            client.upsertAsync(
-                UpsertPoints.newBuilder()
-                    .setCollectionName(NAME)
-                    .setWait(true)
-                    .addAllPoints(points)
-                    .setShardKeySelector(selector)
-                    .build()));
+    var request = UpsertPoints.newBuilder().setCollectionName(NAME).setWait(true);
+    for (long id = from; id < from + count; id++) {
+      request.addPoints(PointStruct.newBuilder().setId(id(id)).setVectors(vectors(1f, (float) id)));
+    }
+    var written = done(client.upsertAsync(request.setShardKeySelector(selector).build()));
     assertThat(written.getStatus()).isEqualTo(UpdateStatus.Completed);
   }
 
   private static long count(QdrantClient client, ShardKeySelector selector) {
-    var request =
-        CountPoints.newBuilder()
-            .setCollectionName(NAME)
-            .setExact(true)
-            .setShardKeySelector(selector)
-            .build();
-    return done(client.grpcClient().points().count(request)).getResult().getCount();
+    var request = CountPoints.newBuilder().setCollectionName(NAME).setShardKeySelector(selector);
+    return done(client.grpcClient().points().count(request.setExact(true).build()))
+        .getResult()
+        .getCount();
   }
 
   private static List<RetrievedPoint> scroll(QdrantClient client, ScrollPoints.Builder scroll) {

@@ -3,46 +3,29 @@ package io.sampo.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Response;
-import io.sampo.peers.ClusterTestBase;
-import io.sampo.peers.LocalCluster;
-import org.junit.jupiter.api.BeforeEach;
+import io.sampo.peers.SharedClusterTestBase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that every peer enforces a collection's strict mode limits, wherever its shards are placed.
  */
-@Timeout(180)
 @Tag("extended")
-class StrictModeClusterTest extends ClusterTestBase {
-  private LocalCluster cluster;
-
-  @BeforeEach
-  void takeCluster() {
-    cluster = clusters.shared();
-  }
+class StrictModeClusterTest extends SharedClusterTestBase {
 
   private Response upsert(int peer, int id) {
-    return cluster
-        .peer(peer)
-        .put(
-            "/collections/c/points?wait=true",
-            "{'points':[{'id':%d,'vector':[1,2]}]}".formatted(id));
+    var points = "{'points':[{'id':%d,'vector':[1,2]}]}".formatted(id);
+    return cluster.peer(peer).put("/collections/c/points?wait=true", points);
   }
 
   @Test
   void limitsHoldAtEveryPeer() {
 
-    var created =
-        cluster
-            .peer(0)
-            .put(
-                "/collections/c",
-                "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2,"
-                    + "'strict_mode_config':{'enabled':true,'max_points_count':6,"
-                    + "'max_query_limit':3}}");
-    assertThat(created.text()).contains("true");
+    var settings =
+        "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2,"
+            + "'strict_mode_config':{'enabled':true,'max_points_count':6,"
+            + "'max_query_limit':3}}";
+    assertThat(cluster.peer(0).put("/collections/c", settings).text()).contains("true");
     for (int id = 0; id < 6; id++) {
       assertThat(upsert(0, id).status()).as(Integer.toString(id)).isEqualTo(200);
     }
@@ -73,8 +56,7 @@ class StrictModeClusterTest extends ClusterTestBase {
     var clear = "{'filter':{'must':[{'key':'k','match':{'value':'%s'}}]}}";
     assertThat(rated("POST", "/points/payload/clear", clear.formatted("a")).text())
         .contains("larger than rate limiter capacity");
-    assertThat(rated("POST", "/points/payload/clear", clear.formatted("b")).status())
-        .isEqualTo(200);
+    rated("POST", "/points/payload/clear", clear.formatted("b")).require(200);
     assertThat(rated("POST", "/points/query", "{'query':1}").text())
         .contains("larger than rate limiter capacity");
   }

@@ -53,34 +53,26 @@ class TokenContractTest {
                 "QDRANT__SERVICE__SLOW_QUERY_SECS",
                 "0.000001"));
     for (var path : List.of("/collections/mine", "/collections/other")) {
-      send(KEY, "PUT", path, "{'vectors': {}}");
-      send(
-          KEY,
-          "PUT",
-          path + "/points?wait=true",
-          "{'points': [{'id': 1, 'vector': {}, 'payload': {'n': 1}}]}");
-      send(
-          KEY,
-          "POST",
-          path + "/points/count",
-          "{'filter': {'must': {'key': 'n', 'match': {'value': 1}}}}");
+      admin().call("PUT", path, "{'vectors': {}}");
+      admin().upsert(path, "{'points': [{'id': 1, 'vector': {}, 'payload': {'n': 1}}]}");
+      var filter = "{'filter': {'must': {'key': 'n', 'match': {'value': 1}}}}";
+      admin().call("POST", path + "/points/count", filter);
     }
     for (var alias : List.of("named", "unnamed")) {
       var action = "{'create_alias': {'collection_name': 'mine', 'alias_name': '" + alias + "'}}";
-      send(KEY, "POST", "/collections/aliases", "{'actions': [" + action + "]}");
+      admin().call("POST", "/collections/aliases", "{'actions': [" + action + "]}");
     }
   }
 
   @Test
   void strictModeDoesNotApplyToTheValueExistsLookup() {
-    send(
-        KEY,
-        "PATCH",
-        "/collections/other",
-        """
-        {'strict_mode_config':
-          {'enabled': true, 'unindexed_filtering_retrieve': false, 'read_rate_limit': 1}}
-        """);
+    admin()
+        .patch(
+            "/collections/other",
+            """
+            {'strict_mode_config':
+              {'enabled': true, 'unindexed_filtering_retrieve': false, 'read_rate_limit': 1}}
+            """);
     var token =
         token("{'value_exists': {'collection': 'other', 'matches': [{'key': 'n', 'value': 1}]}}");
 
@@ -116,7 +108,7 @@ class TokenContractTest {
 
   @Test
   void issuesCoverOnlyTheCollectionsOfTheToken() {
-    assertThat(get(KEY, "/issues").findValuesAsText("related_collection")).hasSize(2);
+    assertThat(admin().read("/issues").findValuesAsText("related_collection")).hasSize(2);
     assertThat(get(TOKEN, "/issues").findValuesAsText("related_collection"))
         .containsExactly("mine");
   }
@@ -186,11 +178,8 @@ class TokenContractTest {
     status(token("{'exp': 1}"), "rest", "GET /collections", "");
     status(token("{'subject': 'ann'}"), "rest", "GET /collections/a%20b?timeout=1", "");
     status(TOKEN, "rest", "GET /cluster", "");
-    status(
-        KEY,
-        "rest",
-        "POST /collections/none/points/batch",
-        "{'operations': [{'delete': {'points': [7]}}, {'delete': {'filter': {}}}]}");
+    var batch = "{'operations': [{'delete': {'points': [7]}}, {'delete': {'filter': {}}}]}";
+    status(KEY, "rest", "POST /collections/none/points/batch", batch);
 
     assertThat(awaitAudit("rest", 6))
         .containsExactly(
@@ -226,15 +215,15 @@ class TokenContractTest {
   @Test
   void recoversAShardFromTheNameOfItsSnapshot() {
     var snapshots = "/collections/mine/shards/0/snapshots";
-    var snapshot = send(KEY, "POST", snapshots, "");
+    var snapshot = admin().call("POST", snapshots, "");
     var body =
         "{'location': %s, 'checksum': %s}"
             .formatted(snapshot.get("name"), snapshot.get("checksum"));
-    send(KEY, "POST", "/collections/mine/points/delete?wait=true", "{'points': [1]}");
+    admin().call("POST", "/collections/mine/points/delete?wait=true", "{'points': [1]}");
 
-    send(KEY, "PUT", snapshots + "/recover", body);
+    admin().call("PUT", snapshots + "/recover", body);
 
-    assertThat(get(KEY, "/collections/mine/points/1").at("/payload/n").asInt()).isOne();
+    assertThat(admin().read("/collections/mine/points/1").at("/payload/n").asInt()).isOne();
     for (var shard : List.of("none/shards/0", "mine/shards/1", "other/shards/0")) {
       assertThat(status(KEY, "recover", "PUT /collections/" + shard + "/snapshots/recover", body))
           .isEqualTo(404);
@@ -249,7 +238,7 @@ class TokenContractTest {
     var entries =
         Waits.until(
             "the requests are audited",
-            () -> send(KEY, "POST", "/audit/logs", query).path("entries"),
+            () -> admin().call("POST", "/audit/logs", query).path("entries"),
             all -> Waits.unless(all.size() >= count, all));
     return entries
         .valueStream()
@@ -269,7 +258,7 @@ class TokenContractTest {
   }
 
   private static GrpcTarget grpc(String key, String tracingId) {
-    return new GrpcTarget("127.0.0.1", server.grpcPort(), headers(key, tracingId));
+    return new GrpcTarget(server.grpcPort(), headers(key, tracingId));
   }
 
   private static ClientInterceptor headers(String key, String tracingId) {
@@ -286,10 +275,10 @@ class TokenContractTest {
   }
 
   private static JsonNode get(String key, String path) {
-    return send(key, "GET", path, "");
+    return server.with(Rest.KEY_HEADER, key).read(path);
   }
 
-  private static JsonNode send(String key, String method, String path, String body) {
-    return server.with(Rest.KEY_HEADER, key).call(method, path, body);
+  private static Rest admin() {
+    return server.with(Rest.KEY_HEADER, KEY);
   }
 }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.harness.GrpcClients;
 import io.sampo.harness.Json;
+import io.sampo.harness.Program;
+import io.sampo.harness.Response;
 import io.sampo.harness.Rest;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
@@ -16,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.commons.io.function.Uncheck;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class TracingClusterTest {
 
   @TempDir private static Path folder;
 
-  private static Process collector;
+  @AutoClose private static Program.Daemon collector;
 
   @AutoClose private static LocalCluster cluster;
 
@@ -59,10 +60,7 @@ class TracingClusterTest {
             """
                 .formatted(port, folder.resolve("spans.json")));
     collector =
-        new ProcessBuilder("sampo-otelcol", "--config", config.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("collector.log").toFile())
-            .start();
+        Program.of("sampo-otelcol", "--config", config).start(folder.resolve("collector.log"));
     cluster = LocalCluster.direct(folder, 2);
     cluster.awaitTrue("the collector", () -> isListening(port));
     cluster.peer(0).set("tracing.endpoint", "http://127.0.0.1:" + port);
@@ -71,13 +69,8 @@ class TracingClusterTest {
     send("PUT", "/collections/c", "", "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2}");
   }
 
-  @AfterAll
-  static void stopCollector() throws InterruptedException {
-    collector.destroyForcibly().waitFor();
-  }
-
   private static boolean isListening(int port) {
-    assertThat(collector.isAlive()).as("the collector runs").isTrue();
+    assertThat(collector.process().isAlive()).as("the collector runs").isTrue();
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return socket.isConnected();
     } catch (IOException _) {
@@ -89,13 +82,9 @@ class TracingClusterTest {
     return "00-" + trace + "-" + CLIENT_SPAN + "-" + flags;
   }
 
-  private static int send(String method, String path, String traceparent, String body) {
-    return cluster
-        .peer(0)
-        .with("traceparent", traceparent)
-        .with(Rest.KEY_HEADER, SECRET)
-        .send(method, path, body)
-        .status();
+  private static Response send(String method, String path, String traceparent, String body) {
+    var client = cluster.peer(0).with("traceparent", traceparent).with(Rest.KEY_HEADER, SECRET);
+    return client.send(method, path, body);
   }
 
   private static String exported() {
@@ -124,13 +113,8 @@ class TracingClusterTest {
   }
 
   private static String attribute(JsonNode owner, String key) {
-    return owner
-        .path("attributes")
-        .valueStream()
-        .filter(one -> one.path("key").asText().equals(key))
-        .map(one -> one.at("/value/stringValue").asText())
-        .findFirst()
-        .orElse("");
+    var found = Json.where(owner.path("attributes"), "key", key).findFirst();
+    return found.map(one -> one.at("/value/stringValue").asText()).orElse("");
   }
 
   private static List<String> peersOf(List<Span> spans, String name) {
@@ -154,10 +138,8 @@ class TracingClusterTest {
         "{'query':[1,1],'with_payload':true,'filter':{'must':{'key':'%1$s','match':{'value':'%1$s'}}}}"
             .formatted(SECRET);
 
-    assertThat(send("PUT", "/collections/c/points?wait=true", traceparent(write, "01"), points))
-        .isEqualTo(200);
-    assertThat(send("POST", "/collections/c/points/query", traceparent(read, "03"), query))
-        .isEqualTo(200);
+    send("PUT", "/collections/c/points?wait=true", traceparent(write, "01"), points).require(200);
+    send("POST", "/collections/c/points/query", traceparent(read, "03"), query).require(200);
 
     assertThat(peersOf(await(write), "store")).hasSize(2);
     var spans = await(read);
@@ -189,15 +171,9 @@ class TracingClusterTest {
     var unsampled = "4".repeat(32);
     var failed = "5".repeat(32);
 
-    assertThat(send("POST", "/collections/c/points/count", traceparent(unsampled, "00"), "{}"))
-        .isEqualTo(200);
-    assertThat(
-            send(
-                "POST",
-                "/collections/c/points/query",
-                traceparent(failed, "01"),
-                "{'query':[1,1],'using':'" + SECRET + "'}"))
-        .isEqualTo(400);
+    send("POST", "/collections/c/points/count", traceparent(unsampled, "00"), "{}").require(200);
+    var invalid = "{'query':[1,1],'using':'" + SECRET + "'}";
+    send("POST", "/collections/c/points/query", traceparent(failed, "01"), invalid).require(400);
 
     assertThat(await(failed))
         .singleElement()

@@ -11,12 +11,10 @@ import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that peers report request usage and their own utilization, wherever the shards are placed.
  */
-@Timeout(180)
 @Tag("extended")
 class UsageClusterTest extends ClusterTestBase {
   private static final String POINTS = "/collections/c/points";

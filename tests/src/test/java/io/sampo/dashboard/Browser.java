@@ -2,17 +2,18 @@ package io.sampo.dashboard;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.fail;
 
-import io.sampo.harness.Violation;
+import io.sampo.harness.Patience;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogEntry;
@@ -28,8 +29,6 @@ final class Browser implements AutoCloseable {
 
   /** For servers, which compete with the browser for the CPU while they start. */
   static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(6);
-
-  private static final Duration POLL = Duration.ofMillis(100);
 
   /**
    * Clicks an element if it is enabled and not covered. WebDriver's own click takes several steps,
@@ -137,21 +136,14 @@ final class Browser implements AutoCloseable {
   }
 
   /** Repeats a step until it succeeds. On timeout, fails with the text of the page. */
-  @SuppressWarnings("AssertionFailureIgnored") // The last failure is rethrown.
   void await(Runnable step) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      try {
-        step.run();
-        return;
-      } catch (AssertionError | Violation | WebDriverException e) {
-        // Chromium reports an element of a reloaded page as an unknown error, not as a stale one.
-        if (System.nanoTime() > deadline) {
-          throw new AssertionError("Timed out on this page:\n" + page().text(), e);
-        }
-        LockSupport.parkNanos(POLL.toNanos());
-      }
-    }
+    Patience.alert(TIMEOUT)
+        .poll(() -> failureOf(step), Optional::isEmpty)
+        .ifPresent(failure -> fail("Timed out on this page:\n" + page().text(), failure));
+  }
+
+  private static Optional<Throwable> failureOf(Runnable step) {
+    return Optional.ofNullable(catchThrowable(step::run));
   }
 
   @Override

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.contract.SampoProcess;
 import io.sampo.harness.Json;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,43 +37,35 @@ import org.openqa.selenium.Keys;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
-class DashboardAccuracyTest {
+class DashboardAccuracyTest extends DashboardTestBase {
   private static final String KEY = "full-access-key";
   private static final String VECTORS = "'vectors': {'size': 2, 'distance': 'Euclid'}";
   private static final String CONFLICT = "The point has changed";
 
-  @TempDir private static Path folder;
-  @AutoClose private static Browser browser;
   @AutoClose private static LocalCluster cluster;
-  private static SampoProcess server;
+  private static Peer peer;
 
   @BeforeAll
   static void start() {
-    browser = new Browser(folder);
     cluster = LocalCluster.direct(folder, 1);
-    cluster.peer(0).requireKey(KEY);
-    cluster.peer(0).set("service.jwt_rbac", "true");
-    cluster.peer(0).addJavaOption("-Duser.timezone=America/New_York");
-    cluster.peer(0).launch();
-    server = cluster.peer(0).process();
-    server.awaitReady(Browser.STARTUP_TIMEOUT);
-    browser.open(server.url(), "");
+    peer = cluster.peer(0);
+    peer.requireKey(KEY);
+    peer.set("service.jwt_rbac", "true");
+    peer.addJavaOption("-Duser.timezone=America/New_York");
+    peer.launch();
+    peer.process().awaitReady(Browser.STARTUP_TIMEOUT);
+    browser.open(peer.process().url(), "");
     signIn(KEY);
     create("shop", 13);
     setPayload("shop", 5, "{'iccid': '89014103211118510720', 'url': 'https://a.example/b?c=1'}");
   }
 
-  @AfterEach
-  void noScriptFailed() {
-    assertThat(browser.errors()).isEmpty();
-  }
-
   @Test
   void aBackupHasItsOwnAgeAndADamagedOneIsReported() throws IOException {
-    var name = send("POST", "/backups", "{'collections': ['shop']}").path("name").asText();
+    var name = peer.call("POST", "/backups", "{'collections': ['shop']}").path("name").asText();
     var descriptor = descriptorOf(name);
     Files.setLastModifiedTime(descriptor, FileTime.from(Instant.EPOCH));
-    var backup = send("GET", "/backups", "").path(0);
+    var backup = peer.read("/backups").path(0);
     var captured = backup.path("captured_at").asText().substring(0, 19);
     assertThat(backup.path("creation_time").asText()).isEqualTo(captured);
     open("backups");
@@ -179,10 +169,7 @@ class DashboardAccuracyTest {
             "{'a.b': {'': 1}}");
     create("typed", 1);
     for (int i = 0; i < values.size(); i++) {
-      send(
-          "PUT",
-          "/collections/typed/index?wait=true",
-          "{'field_name': 'k%d', 'field_schema': '%s'}".formatted(i, index));
+      peer.index("/collections/typed", "k" + i, index);
     }
     overwritePayload(
         "typed",
@@ -199,8 +186,7 @@ class DashboardAccuracyTest {
   @Test
   void strictModeDoesNotPreventAnEdit() {
     create("strict", 1);
-    send(
-        "PATCH",
+    peer.patch(
         "/collections/strict",
         "{'strict_mode_config': {'enabled': true, 'unindexed_filtering_update': false}}");
     edit("strict", "{'price': null}");
@@ -249,19 +235,19 @@ class DashboardAccuracyTest {
 
   @Test
   void aPointIsItsIdAndItsShardKey() {
-    send("PUT", "/collections/tenants", "{%s, 'sharding_method': 'custom'}".formatted(VECTORS));
+    peer.call(
+        "PUT", "/collections/tenants", "{%s, 'sharding_method': 'custom'}".formatted(VECTORS));
     for (var key : List.of("'acme'", "7")) {
-      send("PUT", "/collections/tenants/shards", "{'shard_key': %s}".formatted(key));
+      peer.call("PUT", "/collections/tenants/shards", "{'shard_key': %s}".formatted(key));
+      int scale = key.equals("7") ? 100 : 1;
       var points =
-          IntStream.rangeClosed(1, 3)
-              .mapToObj(id ->
+          Json.array(
+              1,
+              4,
+              id ->
                   "{'id': %d, 'vector': [%d, 0], 'payload': {'owner': 'of %s'}}"
-                      .formatted(id, key.equals("7") ? 100 * id : id, key.replace("'", "")))
-              .collect(joining(","));
-      send(
-          "PUT",
-          "/collections/tenants/points?wait=true",
-          "{'shard_key': %s, 'points': [%s]}".formatted(key, points));
+                      .formatted(id, scale * id, key.replace("'", "")));
+      peer.upsert("/collections/tenants", "{'shard_key': %s, 'points': %s}".formatted(key, points));
     }
     var page = open("points?collection=tenants").shows("of acme", "of 7");
     page.fill("search", "#1 \"of 7\"" + Keys.ENTER).lacks("of acme").click("Find similar");
@@ -292,7 +278,7 @@ class DashboardAccuracyTest {
 
   @Test
   void aTokenForAnAliasSeesItsCollectionUnderThatName() {
-    send(
+    peer.call(
         "POST",
         "/collections/aliases",
         "{'actions': [{'create_alias': {'collection_name': 'shop', 'alias_name': 'store'}}]}");
@@ -313,13 +299,13 @@ class DashboardAccuracyTest {
     create("kept", 1);
     create("lost", 1);
     var backup =
-        send("POST", "/backups", "{'collections': ['kept', 'lost']}").path("name").asText();
+        peer.call("POST", "/backups", "{'collections': ['kept', 'lost']}").path("name").asText();
     open("backups");
     browser.region("Backups").shows(backup).click("Restore");
     assertThat(browser.evaluate("document.querySelector('dialog form').checkValidity()"))
         .isEqualTo(false);
     setPayload("kept", 1, "{'later': true}");
-    send("DELETE", "/collections/lost", "");
+    peer.call("DELETE", "/collections/lost", "");
 
     open("backups");
     browser.region("Backups").shows(backup).click("Restore");
@@ -327,12 +313,12 @@ class DashboardAccuracyTest {
 
     assertThat(payloadOf("lost")).isEqualTo(Json.quoted("{'price': 1}"));
     assertThat(payloadOf("kept").has("later")).isTrue();
-    send("DELETE", "/backups/" + backup, "");
+    peer.call("DELETE", "/backups/" + backup, "");
   }
 
   @Test
   void aBackupIsRestoredUnderAnotherName() {
-    var backup = send("POST", "/backups", "{'collections': ['shop']}").path("name").asText();
+    var backup = peer.call("POST", "/backups", "{'collections': ['shop']}").path("name").asText();
     open("backups");
     browser.region("Backups").shows(backup).click("Restore");
     browser.dialog().fill("as", "shop-copy");
@@ -340,7 +326,7 @@ class DashboardAccuracyTest {
     browser.confirm("Restore");
 
     assertThat(payloadOf("shop-copy")).isEqualTo(Json.quoted("{'price': 1}"));
-    send("DELETE", "/backups/" + backup, "");
+    peer.call("DELETE", "/backups/" + backup, "");
   }
 
   @Test
@@ -357,24 +343,23 @@ class DashboardAccuracyTest {
     assertThat(List.of(payloadOf("undone"), payloadOf("a%20copy")))
         .containsOnly(Json.quoted("{'price': 1}"));
 
-    send("DELETE", "/collections/a%20copy", "");
+    peer.call("DELETE", "/collections/a%20copy", "");
     deleted.shows("a copy").click("Purge");
     browser.confirm("Purge");
 
     page.lacks("Recently deleted");
-    assertThat(send("GET", "/deleted", "")).isEmpty();
+    assertThat(peer.read("/deleted")).isEmpty();
   }
 
   @Test
   void aDeletedShardKeyIsRestored() {
     purgeAll();
-    send("PUT", "/collections/keyed", "{%s, 'sharding_method': 'custom'}".formatted(VECTORS));
-    send("PUT", "/collections/keyed/shards", "{'shard_key': 'acme'}");
-    send(
-        "PUT",
-        "/collections/keyed/points?wait=true",
+    peer.call("PUT", "/collections/keyed", "{%s, 'sharding_method': 'custom'}".formatted(VECTORS));
+    peer.call("PUT", "/collections/keyed/shards", "{'shard_key': 'acme'}");
+    peer.upsert(
+        "/collections/keyed",
         "{'shard_key': 'acme', 'points': [{'id': 1, 'vector': [1, 0], 'payload': {'a': 1}}]}");
-    send("POST", "/collections/keyed/shards/delete", "{'shard_key': 'acme'}");
+    peer.call("POST", "/collections/keyed/shards/delete", "{'shard_key': 'acme'}");
     open("backups");
 
     browser.region("Recently deleted").shows("acme").click("Restore");
@@ -387,8 +372,8 @@ class DashboardAccuracyTest {
   @Test
   void theSnapshotOfADeletedCollectionIsRestored() {
     create("gone", 1);
-    var snapshot = send("POST", "/collections/gone/snapshots", "").path("name").asText();
-    send("DELETE", "/collections/gone", "");
+    var snapshot = peer.call("POST", "/collections/gone/snapshots", "").path("name").asText();
+    peer.call("DELETE", "/collections/gone", "");
     open("backups");
     var snapshots = browser.region("Snapshots").click("gone (deleted)").shows(snapshot);
     purgeAll();
@@ -421,14 +406,11 @@ class DashboardAccuracyTest {
   @Test
   void anIndexIsReplacedOnlyAfterAWarning() {
     create("indexed", 1);
-    send(
-        "PUT",
-        "/collections/indexed/index?wait=true",
-        "{'field_name': 'price', 'field_schema': 'float'}");
+    peer.index("/collections/indexed", "price", "float");
     var page = open("collections?collection=indexed").click("Add index");
 
     browser.dialog().fill("field", "price").click("Add").shows("has an index of type float");
-    assertThat(send("GET", "/collections/indexed", "").findValuesAsText("data_type"))
+    assertThat(peer.read("/collections/indexed").findValuesAsText("data_type"))
         .containsExactly("float");
     browser.confirm("Replace index");
 
@@ -460,7 +442,7 @@ class DashboardAccuracyTest {
   void aStoppedNodeIsNotShownAsServing() {
     var page = open("cluster").shows("All shards are serving");
 
-    server.kill();
+    peer.kill();
 
     page.shows("State unknown", "This page shows the state of").lacks("are serving", "Live");
     page.click("Health").shows("Cannot check the issues").lacks("Nothing needs attention");
@@ -468,7 +450,7 @@ class DashboardAccuracyTest {
 
   /** Opens a route on a new page, so that nothing of an earlier step is shown. */
   private static Browser.Region open(String route) {
-    browser.open(server.url(), route);
+    browser.open(peer.process().url(), route);
     browser.reload();
     return browser.page();
   }
@@ -511,7 +493,7 @@ class DashboardAccuracyTest {
   }
 
   private static void purgeAll() {
-    send("GET", "/deleted", "").forEach(one -> send("DELETE", "/deleted/" + one.path("id"), ""));
+    peer.read("/deleted").forEach(one -> peer.call("DELETE", "/deleted/" + one.path("id"), ""));
   }
 
   private static Path descriptorOf(String backup) throws IOException {
@@ -522,11 +504,10 @@ class DashboardAccuracyTest {
 
   /** Creates a collection anew, with points on a line. */
   private static void create(String collection, int points) {
-    send("DELETE", "/collections/" + collection, "");
-    send("PUT", "/collections/" + collection, "{%s}".formatted(VECTORS));
-    send(
-        "PUT",
-        "/collections/" + collection + "/points?wait=true",
+    peer.call("DELETE", "/collections/" + collection, "");
+    peer.call("PUT", "/collections/" + collection, "{%s}".formatted(VECTORS));
+    peer.upsert(
+        "/collections/" + collection,
         Json.points(
             1,
             points + 1,
@@ -534,25 +515,16 @@ class DashboardAccuracyTest {
   }
 
   private static void setPayload(String collection, int id, String payload) {
-    send(
-        "POST",
-        "/collections/" + collection + "/points/payload?wait=true",
-        "{'points': [%d], 'payload': %s}".formatted(id, payload));
+    var body = "{'points': [%d], 'payload': %s}".formatted(id, payload);
+    peer.call("POST", "/collections/" + collection + "/points/payload?wait=true", body);
   }
 
   private static void overwritePayload(String collection, String payload) {
-    send(
-        "PUT",
-        "/collections/" + collection + "/points/payload?wait=true",
-        "{'points': [1], 'payload': %s}".formatted(payload));
+    var body = "{'points': [1], 'payload': %s}".formatted(payload);
+    peer.call("PUT", "/collections/" + collection + "/points/payload?wait=true", body);
   }
 
   private static JsonNode payloadOf(String collection) {
-    return send("GET", "/collections/" + collection + "/points/1", "").path("payload");
-  }
-
-  /** Sends JSON that is written with single quotes, and returns the result. */
-  private static JsonNode send(String method, String path, String body) {
-    return cluster.peer(0).call(method, path, body);
+    return peer.read("/collections/" + collection + "/points/1").path("payload");
   }
 }

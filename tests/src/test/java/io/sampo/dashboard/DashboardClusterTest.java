@@ -4,16 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -21,32 +18,22 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Drives each view against three peers. The tests that disturb the cluster run last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
-class DashboardClusterTest {
+class DashboardClusterTest extends DashboardTestBase {
   private static final int POINTS = 60;
 
-  @TempDir private static Path folder;
-  @AutoClose private static Browser browser;
   @AutoClose private static LocalCluster cluster;
+  private static Peer first;
 
   @BeforeAll
   static void start() {
-    browser = new Browser(folder);
     cluster = LocalCluster.direct(folder, 3);
-    cluster.set("service.slow_query_secs", "0.000001");
-    cluster.peers().forEach(Peer::launch);
-    cluster.awaitAgreement();
+    first = cluster.set("service.slow_query_secs", "0.000001").start().peer(0);
     create("items", 1, 3);
-  }
-
-  @AfterEach
-  void noScriptFailed() {
-    assertThat(browser.errors()).isEmpty();
   }
 
   @Test
@@ -64,16 +51,16 @@ class DashboardClusterTest {
     page.click("Add alias");
     browser.dialog().fill("alias", "shelf");
     browser.confirm("Add");
-    assertThat(get("/collections/shelf").at("/payload_schema/year/data_type").asText())
+    assertThat(first.read("/collections/shelf").at("/payload_schema/year/data_type").asText())
         .isEqualTo("integer");
 
     page.click("Delete collection");
     browser.dialog().shows("“books”");
     browser.press(Keys.ENTER); // The focus starts on Cancel.
     page.click("Delete collection");
-    assertThat(cluster.peer(0).lists("books")).isTrue();
+    assertThat(first.lists("books")).isTrue();
     browser.confirm("Delete collection");
-    assertThat(cluster.peer(0).lists("books")).isFalse();
+    assertThat(first.lists("books")).isFalse();
   }
 
   @Test
@@ -106,13 +93,13 @@ class DashboardClusterTest {
     browser.dialog().shows("Payload");
     browser.press(Keys.chord(Keys.CONTROL, Keys.HOME), Keys.RIGHT, "\"added\": true,");
     browser.confirm("Save");
-    assertThat(get("/collections/numbers/points/" + id).path("payload").toString())
+    assertThat(first.read("/collections/numbers/points/" + id).path("payload").toString())
         .contains("\"added\":true", ":9007199254740993", ":1.0");
 
     page.click("Delete");
     browser.confirm("Delete point");
     page.shows("No points");
-    assertThat(count("numbers")).isEqualTo(POINTS);
+    assertThat(first.count("/collections/numbers")).isEqualTo(POINTS);
   }
 
   @Test
@@ -121,22 +108,22 @@ class DashboardClusterTest {
     var name = "a&lt;b #1 100%"; // The server allows no angle brackets here.
     var encoded = URLEncoder.encode(name, UTF_8).replace("+", "%20");
     var path = "/collections/" + encoded;
-    send(
+    first.call(
         "PUT",
         path,
         "{'vectors': {'%s': {'size': 1, 'distance': 'Dot'}}, 'sharding_method': 'custom'}"
             .formatted(name));
-    send("PUT", path + "/shards", "{'shard_key': '%s', 'shards_number': 1}".formatted(markup));
-    send(
+    first.call(
+        "PUT", path + "/shards", "{'shard_key': '%s', 'shards_number': 1}".formatted(markup));
+    first.call(
         "PUT",
         path + "/index?wait=true",
         "{'field_name': '\\'%s\\'', 'field_schema': 'keyword'}".formatted(markup));
     var point =
         "'vector': {'%s': [1]}, 'payload': {'%2$s': '%2$s', 'list': ['%2$s']}"
             .formatted(name, markup);
-    send(
-        "PUT",
-        path + "/points?wait=true",
+    first.upsert(
+        path,
         "{'shard_key': '%s', 'points': [{'id': 1, %2$s}, {'id': 2, %2$s}]}"
             .formatted(markup, point));
 
@@ -157,10 +144,8 @@ class DashboardClusterTest {
   @Test
   void aCollectionWithExpiryIsForked() {
     create("origin", 1, 2);
-    send(
-        "PATCH",
-        "/collections/origin",
-        "{'metadata': {'sampo_expiry': {'field': 'at', 'after_sec': 90}}}");
+    first.patch(
+        "/collections/origin", "{'metadata': {'sampo_expiry': {'field': 'at', 'after_sec': 90}}}");
 
     open("collections?collection=origin")
         .shows("Points expire 90 seconds after the time in “at”")
@@ -168,9 +153,9 @@ class DashboardClusterTest {
     browser.dialog().fill("name", "trial");
     browser.confirm("Fork");
 
-    assertThat(count("trial")).isEqualTo(POINTS);
-    send("DELETE", "/collections/origin", "");
-    send("DELETE", "/collections/trial", "");
+    assertThat(first.count("/collections/trial")).isEqualTo(POINTS);
+    first.call("DELETE", "/collections/origin", "");
+    first.call("DELETE", "/collections/trial", "");
   }
 
   /** A real restore of this size ends too soon, so the page's requests for it are intercepted. */
@@ -209,12 +194,12 @@ class DashboardClusterTest {
     open("backups").shows("saved").click("New backup");
     browser.dialog().click("saved");
     browser.confirm("Back up");
-    send("DELETE", "/collections/saved", "");
+    first.call("DELETE", "/collections/saved", "");
 
     var backups = browser.region("Backups").click("Restore");
     browser.dialog().shows("holds saved.");
     browser.confirm("Restore");
-    assertThat(count("saved")).isEqualTo(POINTS);
+    assertThat(first.count("/collections/saved")).isEqualTo(POINTS);
 
     backups.click("Delete");
     browser.confirm("Delete backup");
@@ -224,7 +209,7 @@ class DashboardClusterTest {
   @Test
   void theShardsThatASnapshotLacksAreNamedUntilTheyAreGivenUp() {
     create("split", 3, 1);
-    send("POST", "/collections/split/snapshots", "");
+    first.call("POST", "/collections/split/snapshots", "");
     var page = open("backups?collection=split");
     browser.region("Snapshots").click("split").shows("split-").click("Restore");
     browser.dialog().fill("collection", "part").click("Continue").shows("This creates “part”");
@@ -238,9 +223,9 @@ class DashboardClusterTest {
     browser.region("Restores and forks").shows("partial", "Lacks shards").click("Give up");
     browser.confirm("Give up");
     page.lacks("Restores and forks");
-    assertThat(count("part")).isBetween(1, POINTS - 1);
-    send("DELETE", "/collections/split", "");
-    send("DELETE", "/collections/part", "");
+    assertThat(first.count("/collections/part")).isBetween(1, POINTS - 1);
+    first.call("DELETE", "/collections/split", "");
+    first.call("DELETE", "/collections/part", "");
   }
 
   @Test
@@ -258,7 +243,7 @@ class DashboardClusterTest {
     var schedules = browser.region("Schedules").shows("often", "9 s", " ago").click("Change");
     browser.dialog().fill("interval", "24").fill("offset", "3");
     browser.confirm("Save");
-    assertThat(get("/backups/schedules").toString())
+    assertThat(first.read("/backups/schedules").toString())
         .contains(
             "[\"items\"]", "\"interval_sec\":86400", "\"offset_sec\":10800", "\"keep_last\":50");
     schedules.click("New schedule");
@@ -275,16 +260,16 @@ class DashboardClusterTest {
 
   @Test
   void healthShowsTrafficAndFixesAnIssue() {
-    send("DELETE", "/issues", "");
-    send(
+    first.call("DELETE", "/issues", "");
+    first.call(
         "POST",
         "/collections/items/points/count",
         "{'filter': {'must': {'key': 'city', 'match': {'value': 'Oulu'}}}}");
     open("health").shows("Requests per second", "Read p99");
     browser.region("Issues").shows("city").click("Fix");
     browser.confirm("Apply");
-    browser.await(
-        () -> assertThat(get("/collections/items").path("payload_schema").has("city")).isTrue());
+    browser.await(() ->
+        assertThat(first.read("/collections/items").path("payload_schema").has("city")).isTrue());
   }
 
   /** No other test sends point requests to this peer, so its log has only this one. */
@@ -353,7 +338,7 @@ class DashboardClusterTest {
     browser.dialog().click("Move").shows("To peer");
     browser.confirm("Move");
     browser.region(replica("moved", 0, "Active")).shows("0");
-    assertThat(get("/collections/moved/cluster").at("/local_shards/0/points_count").asInt())
+    assertThat(first.read("/collections/moved/cluster").at("/local_shards/0/points_count").asInt())
         .isEqualTo(POINTS);
 
     shards.shows("–").click(replica("moved", 0, "Active"));
@@ -385,8 +370,9 @@ class DashboardClusterTest {
     browser.region(replica("items", 2, "Active")).shows("0");
     browser.region("Shard 1 of items on " + name(2) + ": Active").shows("1");
     activity.shows("No data is moving");
-    assertThat(get("/collections/items").at("/config/params/shard_number").asInt()).isEqualTo(2);
-    assertThat(count("items")).isEqualTo(POINTS);
+    assertThat(first.read("/collections/items").at("/config/params/shard_number").asInt())
+        .isEqualTo(2);
+    assertThat(first.count("/collections/items")).isEqualTo(POINTS);
   }
 
   @Test
@@ -395,13 +381,13 @@ class DashboardClusterTest {
     var page = open("cluster");
     browser.region("Balancing").click("Off");
     browser.confirm("Switch");
-    assertThat(get("/cluster/plan").path("auto").asText()).isEqualTo("off");
+    assertThat(first.read("/cluster/plan").path("auto").asText()).isEqualTo("off");
 
     browser.region("Peer " + name(2)).click("Drain");
     browser.confirm("Drain and remove");
     page.shows("Peers up\n2 / 2", "Voter");
     browser.region("Recent events").shows("removed");
-    assertThat(get("/cluster").path("peers")).hasSize(2);
+    assertThat(first.read("/cluster").path("peers")).hasSize(2);
   }
 
   @Test
@@ -427,7 +413,7 @@ class DashboardClusterTest {
   }
 
   private static Browser.Region open(String route) {
-    browser.open(cluster.peer(0).process().url(), route);
+    browser.open(first.process().url(), route);
     return browser.page();
   }
 
@@ -450,7 +436,7 @@ class DashboardClusterTest {
   }
 
   private static void create(String collection, int shards, int replicas) {
-    send(
+    first.call(
         "PUT",
         "/collections/" + collection + "?timeout=" + Browser.TIMEOUT.toSeconds(),
         "{'vectors': {'size': 2, 'distance': 'Euclid'}, 'shard_number': %d, 'replication_factor': %d}"
@@ -468,21 +454,6 @@ class DashboardClusterTest {
   }
 
   private static void upsert(String collection, String points) {
-    send("PUT", "/collections/" + collection + "/points?wait=true", "{'points': [" + points + "]}");
-  }
-
-  private static int count(String collection) {
-    return send("POST", "/collections/" + collection + "/points/count", "{'exact': true}")
-        .path("count")
-        .asInt();
-  }
-
-  private static JsonNode get(String path) {
-    return send("GET", path, "");
-  }
-
-  /** Sends JSON that is written with single quotes, and returns the result. */
-  private static JsonNode send(String method, String path, String json) {
-    return cluster.peer(0).call(method, path, json);
+    first.upsert("/collections/" + collection, "{'points': [" + points + "]}");
   }
 }

@@ -6,37 +6,31 @@ import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /**
  * Tests the dashboard of a single node with keys and tokens. The browser reaches it below a proxy's
  * path prefix, and over plain HTTP on a host other than localhost.
  */
-class DashboardNodeTest {
+class DashboardNodeTest extends DashboardTestBase {
   private static final String KEY = "full-access-key";
   private static final String READ_ONLY_KEY = "reader";
   private static final String SAMPLE = "sample-coffee";
 
-  @TempDir private static Path folder;
-  @AutoClose private static Browser browser;
   @AutoClose private static SampoProcess server;
   @AutoClose private static PrefixProxy proxy;
 
   @BeforeAll
   static void startAndAddTheSample() throws IOException {
-    browser = new Browser(folder);
     server =
         SampoProcess.launched(
             folder,
@@ -55,11 +49,6 @@ class DashboardNodeTest {
   void startSignedOut() {
     browser.open(proxy.url(Chromium.REMOTE_HOST), "");
     browser.restartSession();
-  }
-
-  @AfterEach
-  void noScriptFailed() {
-    assertThat(browser.errors()).isEmpty();
   }
 
   @Test

@@ -1,23 +1,18 @@
 package io.sampo.dashboard;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the dashboard shows of a standby and of archives. */
 @Tag("long")
-class DashboardStandbyTest {
+class DashboardStandbyTest extends DashboardTestBase {
   @Test
-  void showsLagAndArchivesAndALostSource(@TempDir Path folder) throws IOException {
-    try (var browser = new Browser(folder);
-        var source = SampoProcess.start(Files.createDirectory(folder.resolve("source")));
+  void showsLagAndArchivesAndALostSource() throws IOException {
+    try (var source = SampoProcess.start(Files.createDirectory(folder.resolve("source")));
         var standby =
             SampoProcess.start(
                 Files.createDirectory(folder.resolve("standby")),
@@ -36,8 +31,6 @@ class DashboardStandbyTest {
       source.kill();
       browser.open(standby.url(), "health");
       browser.page().shows("east cannot be followed");
-
-      assertThat(browser.errors()).isEmpty();
     }
   }
 }

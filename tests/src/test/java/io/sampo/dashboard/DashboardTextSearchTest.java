@@ -5,32 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.contract.MockModelServer;
 import io.sampo.contract.SampoProcess;
 import io.sampo.harness.Json;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Tests the ranked search of the Points view, with a {@link MockModelServer}. */
 @Tag("long")
-class DashboardTextSearchTest {
+class DashboardTextSearchTest extends DashboardTestBase {
   private static final List<String> TEXTS = List.of("red fox", "red red hen!", "baobab", "kebab!!");
   private static final String BM25 = "'bm25': {'model': 'qdrant/bm25'}";
 
-  @TempDir private static Path folder;
-  @AutoClose private static Browser browser;
   @AutoClose private static MockModelServer models;
   @AutoClose private static SampoProcess server;
 
   @BeforeAll
   static void start() {
-    browser = new Browser(folder);
     models = new MockModelServer();
     server =
         SampoProcess.launched(
@@ -41,11 +35,6 @@ class DashboardTextSearchTest {
                 "QDRANT__INFERENCE__PROVIDERS__MOCK__RERANK_MODELS",
                 "ranker"));
     server.awaitReady(Browser.STARTUP_TIMEOUT);
-  }
-
-  @AfterEach
-  void noScriptFailed() {
-    assertThat(browser.errors()).isEmpty();
   }
 
   @Test

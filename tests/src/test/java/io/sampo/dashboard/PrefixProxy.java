@@ -1,21 +1,20 @@
 package io.sampo.dashboard;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.sampo.harness.RawHttpClient;
+import io.sampo.harness.Waits;
 import io.sampo.harness.Website;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** A reverse proxy that serves a node below a path prefix, and nothing outside it. */
 final class PrefixProxy implements AutoCloseable {
   private static final String PREFIX = "/team/vectors";
 
-  private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Website server;
 
   PrefixProxy(URI node) {
@@ -32,34 +31,25 @@ final class PrefixProxy implements AutoCloseable {
       exchange.sendResponseHeaders(404, -1);
       return;
     }
-    try {
-      var target = exchange.getRequestURI().toString().substring(PREFIX.length());
-      var body = BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes());
-      var request =
-          HttpRequest.newBuilder(node.resolve(target)).method(exchange.getRequestMethod(), body);
-      for (var name : List.of("api-key", "content-type", "accept-encoding")) {
-        exchange
-            .getRequestHeaders()
-            .getOrDefault(name, List.of())
-            .forEach(value -> request.header(name, value));
-      }
-      var response = client.send(request.build(), BodyHandlers.ofByteArray());
-      for (var name : List.of("content-type", "content-encoding", "content-security-policy")) {
-        response
-            .headers()
-            .firstValue(name)
-            .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
-      }
-      exchange.sendResponseHeaders(response.statusCode(), response.body().length);
-      exchange.getResponseBody().write(response.body());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    var target = exchange.getRequestURI().toString().substring(PREFIX.length());
+    var headers = new HashMap<String, String>();
+    for (var name : List.of("api-key", "content-type", "accept-encoding")) {
+      headers.compute(name, (_, _) -> exchange.getRequestHeaders().getFirst(name));
+    }
+    var body = Optional.of(exchange.getRequestBody().readAllBytes());
+    try (var client = new RawHttpClient(node)) {
+      var reply = client.send(exchange.getRequestMethod(), target, headers, body, Waits.LIMIT);
+      reply
+          .headers()
+          .keySet()
+          .retainAll(Set.of("content-type", "content-encoding", "content-security-policy"));
+      reply.headers().forEach(exchange.getResponseHeaders()::set);
+      Website.respond(exchange, reply.status(), reply.body());
     }
   }
 
   @Override
   public void close() {
     server.close();
-    client.shutdownNow();
   }
 }

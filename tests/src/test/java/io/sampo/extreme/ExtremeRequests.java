@@ -46,7 +46,7 @@ public record ExtremeRequests(int requests, int rounds, long seed, boolean isVer
       report.faults().forEach(fault -> System.out.println("  " + fault));
       System.out.printf(
           "  The node's log and data are in %s. To repeat this round:%n"
-              + "  ./dev faults malformed --bodies 0 --extreme %d --rounds 1 --seed %d%n",
+              + "  ./dev faults malformed --bodies 0 --extreme %d --seeds 1 --seed %d%n",
           folder, requestsPerRound(), roundSeed);
     }
   }

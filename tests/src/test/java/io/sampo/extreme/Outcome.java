@@ -32,17 +32,7 @@ record Outcome(Kind kind, String status, String text) {
           case OK -> Kind.SUCCEEDED;
           case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED, ABORTED -> Kind.FAILED;
           case UNAVAILABLE -> hasRetryAfter ? Kind.REJECTED : Kind.FAILED;
-          case INVALID_ARGUMENT,
-              NOT_FOUND,
-              ALREADY_EXISTS,
-              PERMISSION_DENIED,
-              UNAUTHENTICATED,
-              FAILED_PRECONDITION,
-              OUT_OF_RANGE,
-              UNIMPLEMENTED,
-              DEADLINE_EXCEEDED,
-              RESOURCE_EXHAUSTED ->
-              Kind.REJECTED;
+          default -> Kind.REJECTED;
         };
     return new Outcome(kind, status.getCode().name(), String.valueOf(status.getDescription()));
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.fault.RecordedWrite.Kind;
 import io.sampo.harness.Json;
 import io.sampo.harness.Request;
+import io.sampo.harness.Response;
 import io.sampo.harness.Waits;
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
@@ -15,17 +16,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that the points end up as the responses to concurrent, failed and retried writes said. */
 @Tag("long")
-@Timeout(600)
 class AcknowledgedWriteClusterTest extends ClusterTestBase {
   private static final int LEADER_CHANGES = 4;
   private static final String DEFAULT = "{}";
@@ -37,15 +36,19 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
   void concurrentEditsOfNestedKeysAreAllKept() {
     var cluster = clusters.shared();
     for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
-      write(collection, cluster.peer(0), new PointWrite(Kind.UPSERT, POINTS, 1, 0));
+      write(collection, cluster.peer(0), POINTS, 1);
       for (long point : POINTS) {
         var path = collection.path() + "/points/payload?wait=true&ordering=" + ordering(point);
-        var body = "{'payload': {'f%d': 1}, 'key': 'nested', 'points': [%d]}";
-        assertThat(
-                race(
-                    cluster,
-                    peer -> Request.of("POST", path, body.formatted(peer.number(), point))))
-            .containsExactly(200, 200, 200);
+        var statuses =
+            race(
+                cluster,
+                peer ->
+                    Request.of(
+                        "POST",
+                        path,
+                        "{'payload': {'f%d': 1}, 'key': 'nested', 'points': [%d]}"
+                            .formatted(peer.number(), point)));
+        assertThat(statuses).containsExactly(200, 200, 200);
       }
 
       collection.awaitEqual();
@@ -76,10 +79,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
           for (var peer : cluster.peers()) {
             assertThat(collection.number(peer, point)).contains(statuses.indexOf(200) + 1L);
           }
-          write(
-              collection,
-              cluster.peer(0),
-              new PointWrite(Kind.UPSERT, Set.of(point), unclaimed, 0));
+          write(collection, cluster.peer(0), Set.of(point), unclaimed);
         }
       }
     }
@@ -92,15 +92,13 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
       var leader = collection.firstLeader();
       var other = cluster.others(leader).getFirst();
       var changes =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < LEADER_CHANGES; i++) {
-                  collection.dropReplica(other, leader).require(200);
-                  collection.transfer(other, "replicate_shard", other, leader).require(200);
-                  collection.awaitActive();
-                }
-              },
-              Thread::startVirtualThread);
+          Waits.run(() -> {
+            for (int i = 0; i < LEADER_CHANGES; i++) {
+              collection.dropReplica(other, leader).require(200);
+              collection.transfer(other, "replicate_shard", other, leader).require(200);
+              collection.awaitActive();
+            }
+          });
       var claims = new ArrayList<List<Integer>>();
       while (!changes.isDone()) {
         long point = claims.size();
@@ -123,10 +121,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
       var leader = collection.firstLeader();
       sendUntilOk(cluster, leader, claim(collection, leader, 0, "strong")); // elects it
       cluster.network().isolate(leader.number());
-      write(
-          collection,
-          cluster.others(leader).getFirst(),
-          new PointWrite(Kind.DELETE, Set.of(0L), 0, 0));
+      delete(collection, cluster.others(leader).getFirst(), Set.of(0L));
 
       // The isolated leader rejects its first writes anyway, until it has given up on the others.
       var claims =
@@ -150,7 +145,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
     var connected = cluster.peer(1);
     cluster.network().isolate(isolated.number());
     for (var peer : List.of(connected, isolated)) {
-      write(collection, peer, new PointWrite(Kind.DELETE, Set.of(0L), 0, 0));
+      delete(collection, peer, Set.of(0L));
     }
 
     sendUntilOk(cluster, connected, claim(collection, connected, 1, "weak"));
@@ -191,9 +186,8 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
     for (var collection : bothConsistencies(cluster, 1, 2, 1)) {
       var holders = collection.holders();
       var entry = cluster.others(holders.getFirst(), holders.getLast()).getFirst();
-      write(collection, entry, new PointWrite(Kind.DELETE, POINTS, 0, 0)); // opens the connections
-      var upsert =
-          new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), "wait=true");
+      delete(collection, entry, POINTS); // opens the connections
+      var upsert = collection.request(Kind.UPSERT, POINTS, 1);
 
       // The leader runs the write, but its response is so late that the entry peer tries the other.
       holders.forEach(holder ->
@@ -202,7 +196,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
       cluster.awaitTrue(
           "upserted points",
           () -> !read(collection, holders.getFirst()).isEmpty() || pending.isDone());
-      write(collection, holders.getFirst(), new PointWrite(Kind.DELETE, POINTS, 0, 0));
+      delete(collection, holders.getFirst(), POINTS);
       pending.join();
       cluster.network().heal();
 
@@ -264,8 +258,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
     var collection = ReplicatedCollection.create(cluster, 1, 2, 1, "{'sampo_min_in_sync': 2}");
     var survivor = collection.holders().getFirst();
     var victim = collection.holders().getLast();
-    var probe =
-        new PointWrite(Kind.DELETE, Set.of(99L), 0, 0).request(collection.name(), "wait=true");
+    var probe = collection.request(Kind.DELETE, Set.of(99L), 0);
     victim.kill();
 
     for (var peer : cluster.running()) {
@@ -301,10 +294,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
     for (var isolated : cluster.peers()) { // one of them leads the shard
       long value = isolated.number() + 1L;
       cluster.network().isolate(isolated.number());
-      write(
-          collection,
-          cluster.others(isolated).getFirst(),
-          new PointWrite(Kind.UPSERT, Set.of(1L), value, 0));
+      write(collection, cluster.others(isolated).getFirst(), Set.of(1L), value);
 
       assertThat(isolated.get(readPath).status()).isGreaterThanOrEqualTo(500);
       assertThat(isolated.send(stray).status()).isGreaterThanOrEqualTo(500);
@@ -355,15 +345,13 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
   private static List<Request> writeWithKeysThenDelete(ReplicatedCollection collection, Peer peer) {
     var requests =
         List.of(
-            new PointWrite(Kind.UPSERT, POINTS, 1, 0)
-                .request(collection.name(), "wait=true")
-                .withKey("upsert"),
+            collection.request(Kind.UPSERT, POINTS, 1).withKey("upsert"),
             new PointWrite(Kind.SET_N_IF, Set.of(1L), 2, 1)
                 .request(collection.name(), "wait=true")
                 .requiringChange()
                 .withKey("claim"));
     requests.forEach(request -> sendUntilOk(collection.cluster(), peer, request));
-    write(collection, peer, new PointWrite(Kind.DELETE, POINTS, 0, 0));
+    delete(collection, peer, POINTS);
     return requests;
   }
 
@@ -388,18 +376,19 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
     return responses.stream().map(response -> response.join().requireArrival().status()).toList();
   }
 
-  private static void write(ReplicatedCollection collection, Peer peer, PointWrite write) {
-    sendUntilOk(collection.cluster(), peer, write.request(collection.name(), "wait=true"));
+  private static void write(
+      ReplicatedCollection collection, Peer peer, Set<Long> points, long value) {
+    sendUntilOk(collection.cluster(), peer, collection.request(Kind.UPSERT, points, value));
+  }
+
+  private static void delete(ReplicatedCollection collection, Peer peer, Set<Long> points) {
+    sendUntilOk(collection.cluster(), peer, collection.request(Kind.DELETE, points, 0));
   }
 
   /** Repeats a request after a server error, as clients do. */
   private static void sendUntilOk(LocalCluster cluster, Peer peer, Request request) {
-    cluster
-        .await(
-            "response to " + request,
-            () -> peer.send(request).requireArrival(),
-            response -> response.status() < 500)
-        .require(200);
+    Supplier<Response> attempt = () -> peer.send(request).requireArrival();
+    cluster.await("response to " + request, attempt, one -> one.status() < 500).require(200);
   }
 
   private static Map<Long, ExpectedPoint> read(ReplicatedCollection collection, Peer peer) {

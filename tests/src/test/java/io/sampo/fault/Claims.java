@@ -47,8 +47,7 @@ final class Claims {
     this.cluster = cluster;
     jobs = ReplicatedCollection.createUnset(cluster, copies);
     var ids = LongStream.range(0, JOBS).boxed().collect(Collectors.toSet());
-    var offer =
-        new PointWrite(RecordedWrite.Kind.UPSERT, ids, 0, 0).request(jobs.name(), "wait=true");
+    var offer = jobs.request(RecordedWrite.Kind.UPSERT, ids, 0);
     cluster.awaitOk("jobs", () -> cluster.peer(0).send(offer));
   }
 

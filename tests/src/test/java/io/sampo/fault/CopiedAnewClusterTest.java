@@ -9,13 +9,11 @@ import io.sampo.peers.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests the full copy of a replica that was down for longer than the other replicas retain their
  * WAL.
  */
-@Timeout(180)
 @Tag("extended")
 class CopiedAnewClusterTest extends ClusterTestBase {
   private static final int POINTS = 40;

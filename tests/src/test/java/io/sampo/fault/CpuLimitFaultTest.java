@@ -94,7 +94,7 @@ class CpuLimitFaultTest extends ClusterTestBase {
   private void serve(List<Peer> peers) {
     for (var peer : peers) {
       var point = "{'points': [{'id': %d, 'vector': [1, 2]}]}".formatted(points++);
-      peer.call("PUT", "/collections/first/points?wait=true", point);
+      peer.upsert("/collections/first", point);
       var found = peer.call("POST", "/collections/first/points/query", "{'query': [1, 1]}");
       assertThat(found.path("points")).hasSize(Math.min(points, 10));
     }

@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests full disks. Uses file systems of its own, which only root can mount. */
-@Timeout(400)
 @Tag("long")
 class DiskFullFaultTest extends ClusterTestBase {
   private static final String SIZE = "112m";
@@ -43,26 +41,25 @@ class DiskFullFaultTest extends ClusterTestBase {
   private static int create(Peer peer, String name, int replicas) {
     return peer.put(
             "/collections/" + name,
-            """
-            {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 1, "replication_factor": %d}\
-            """
+            "{'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1, 'replication_factor': %d}"
                 .formatted(replicas))
         .requireArrival()
         .status();
   }
 
   private int upsert(Peer peer, int batch) {
-    var text = new byte[10_000];
     var points =
         Json.points(
             batch * BATCH,
             (batch + 1) * BATCH,
-            id -> {
-              random.nextBytes(text);
-              return "{'id': %d, 'vector': [1, 2], 'payload': {'text': '%s'}}"
-                  .formatted(id, HexFormat.of().formatHex(text));
-            });
+            id -> "{'id': %d, 'vector': [1, 2], 'payload': {'text': '%s'}}".formatted(id, noise()));
     return peer.put(POINTS + "?wait=true", points).requireArrival().status();
+  }
+
+  private String noise() {
+    var bytes = new byte[10_000];
+    random.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 
   private static int edit(Peer peer) {
@@ -99,11 +96,9 @@ class DiskFullFaultTest extends ClusterTestBase {
     var node = cluster.peer(0);
     assertThat(upsert(node, 0)).isEqualTo(200);
 
-    var text = new byte[10_000];
     int status = 200;
     for (int i = 0; i < 100 && status == 200; i++) {
-      random.nextBytes(text);
-      var value = '"' + HexFormat.of().formatHex(text) + '"';
+      var value = '"' + noise() + '"';
       disks.getFirst().fill();
       status = node.put("/cluster/metadata/keys/k?wait=true", value).requireArrival().status();
     }
@@ -135,8 +130,7 @@ class DiskFullFaultTest extends ClusterTestBase {
 
     disks.getFirst().fill();
     assertThat(upsert(node, 0)).isEqualTo(507);
-    assertThat(node.put("/collections/c/index?wait=true", INDEX).requireArrival().status())
-        .isEqualTo(507);
+    node.put("/collections/c/index?wait=true", INDEX).require(507);
     assertThat(create(node, "other", 1)).isEqualTo(507);
     assertThat(delete(node, "{'filter': {}}")).isEqualTo(200);
 

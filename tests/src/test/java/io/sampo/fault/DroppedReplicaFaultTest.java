@@ -6,18 +6,16 @@ import io.sampo.peers.ClusterTestBase;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that a replica dropped while its peer is unreachable does not lose writes that only it
  * holds.
  */
-@Timeout(420)
+@Tag("long")
 class DroppedReplicaFaultTest extends ClusterTestBase {
   private static final int POINTS = 20;
 
   @Test
-  @Tag("long")
   void writesOnlyItHoldsAreHandedOffWhenItsPeerRestarts() {
     var cluster = clusters.sharedCuttable();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);

@@ -3,6 +3,7 @@ package io.sampo.fault;
 import io.sampo.contract.BadRequests;
 import io.sampo.harness.InternalErrors;
 import io.sampo.harness.Options;
+import io.sampo.junit.process.Shell;
 import io.sampo.lifetime.Lifetime;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
@@ -54,7 +55,7 @@ public final class FaultRunner {
       Files.writeString(options.report.get(), summary.toString());
     }
     if (passed) {
-      LocalCluster.delete(folder);
+      Shell.delete(folder);
     }
     return passed;
   }

@@ -9,10 +9,8 @@ import io.sampo.peers.Peer;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that separate processes form one cluster. */
-@Timeout(300)
 @Tag("extended")
 class FormationClusterTest extends ClusterTestBase {
   private static final String KEY = "/cluster/metadata/keys/made";

@@ -9,13 +9,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that a minority keeps accepting writes with {@code cluster.serve_in_minority}, and that its
  * writes are merged afterwards.
  */
-@Timeout(180)
 @Tag("extended")
 class HalvesFaultTest extends ClusterTestBase {
 

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the history checker finds real violations and reports no false ones. */
 class HistoryCheckerTest {
@@ -21,26 +23,61 @@ class HistoryCheckerTest {
 
   private final History history = new History();
 
-  @Test
-  void findsAnAcknowledgedWriteThatIsLost() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    last(point(1));
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # An acknowledged write is lost, even one that was only logged, or a key of a payload.
+          LOST    | UPSERT 1 0 10, UPSERT 2 20 30, last 1
+          LOST    | UPSERT 1 0 10 LOGGED, last 0
+          LOST    | UPSERT 1 0 10, SET_A 2 20 30, last 1
+          # A write that was only logged still comes before those after it.
+          LOST    | UPSERT 1 0 10 LOGGED, UPSERT 2 20 30, last 1
+          # A failed delete runs late.
+          LOST    | DELETE_IF 1 0 10 FAILED, UPSERT 2 20 30, last 0
+          # A deleted point is back, in the second case because a write was retried.
+          BACK    | UPSERT 1 0 10, DELETE 2 20 30, last 1
+          BACK    | UPSERT 1 0 100, read 1 10 20, DELETE 2 30 40, last 1
+          STALE   | UPSERT 1 0 10, UPSERT 2 20 30, read 1 31 40
+          # A value is from the future, nobody wrote it, or its write was never sent.
+          MADE_UP | read 1 0 10, UPSERT 1 20 30
+          MADE_UP | UPSERT 1 20 30, read 9 40 50
+          MADE_UP | UPSERT 1 0 10 REJECTED, last 1
+          """)
+  void findsWhatNoOrderExplains(Kind violation, String operations) {
+    play(operations);
+    assertThat(found()).containsExactly(violation);
+  }
 
-    assertThat(found()).containsExactly(Kind.LOST);
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # What is unknown may happen at any time, or never.
+          UPSERT 1 0 10 UNKNOWN, UPSERT 2 20 30, read 2 40 50, read 1 60 70, last 1
+          # A write that has failed or is only logged may become visible late.
+          UPSERT 1 0 10 FAILED, read 0 20 30, last 1
+          UPSERT 1 0 10 LOGGED, read 0 20 30, last 1
+          # Changes at the same time come in any order.
+          UPSERT 1 0 20, DELETE 2 10 30, read 1 40 50, read 0 40 50
+          # A read during a write sees either value.
+          UPSERT 1 0 10, UPSERT 2 20 40, read 1 30 35, read 2 30 35, read 1 39 60
+          # A payload that was only logged may have found no point.
+          OVERWRITE 1 0 10 LOGGED, last 0
+          """)
+  void acceptsWhatSomeOrderExplains(String operations) {
+    play(operations);
+    assertThat(found()).isEmpty();
   }
 
   @Test
   void findsAPointThatGoesBackInTimeUnlessItsWritesOverlap() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 3, 25, 35, ObservedOutcome.APPLIED);
-
-    write(RecordedWrite.Kind.DELETE, 4, 12, 15, ObservedOutcome.APPLIED);
+    play("UPSERT 1 0 10, UPSERT 2 20 30, UPSERT 3 25 35, DELETE 4 12 15");
     assertThat(regression(1, 0, 2)).isEmpty();
     assertThat(regression(2, 0)).as("no later deletion").isPresent();
-
-    write(RecordedWrite.Kind.DELETE, 5, 40, 50, ObservedOutcome.APPLIED);
+    play("DELETE 5 40 50");
     assertThat(regression(1, 1, 3, 2, 0)).isEmpty();
     assertThat(regression(2, 1)).isPresent();
     assertThat(regression(2, 0, 1)).isPresent();
@@ -49,71 +86,25 @@ class HistoryCheckerTest {
 
   /** Checks a sequence of received versions, in which 0 is a deletion. */
   private Optional<ConsistencyViolation> regression(long... versions) {
+    var states = LongStream.of(versions).mapToObj(HistoryCheckerTest::point);
     return history.findRegression(
-        LongStream.of(versions)
-            .mapToObj(version ->
-                new RecordedRead(
-                    POINT, point(version).filter(_ -> version > 0), 100, 110, false, "test"))
-            .toList());
-  }
-
-  @Test
-  void findsThatAWriteThatWasOnlyLoggedIsLost() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.LOGGED);
-    last(Optional.empty());
-
-    assertThat(found()).containsExactly(Kind.LOST);
-  }
-
-  @Test
-  void findsALostKeyOfThePayload() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.SET_A, 2, 20, 30, ObservedOutcome.APPLIED);
-    last(point(1));
-
-    assertThat(found()).containsExactly(Kind.LOST);
+        states.map(state -> new RecordedRead(POINT, state, 100, 110, false, "test")).toList());
   }
 
   @Test
   void findsAPointThatIsGoneAlthoughItWasChanged() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.DELETE, 2, 20, 30, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.OVERWRITE, 3, 40, 50, ObservedOutcome.APPLIED);
-    last(Optional.empty());
-
+    play("UPSERT 1 0 10, DELETE 2 20 30, OVERWRITE 3 40 50, last 0");
     assertThat(history.contradictions())
         .extracting(ConsistencyViolation::kind, ConsistencyViolation::changed)
         .containsExactly(tuple(Kind.GONE, 40L));
   }
 
   @Test
-  void findsADeletedPointThatIsBack() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.DELETE, 2, 20, 30, ObservedOutcome.APPLIED);
-    last(point(1));
-
-    assertThat(found()).containsExactly(Kind.BACK);
-  }
-
-  @Test
-  void findsAStaleRead() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    read(point(1), 31, 40);
-
-    assertThat(found()).containsExactly(Kind.STALE);
-  }
-
-  @Test
-  void findsAReadThatIsStalerThanAPartitionAllows() {
-    long bound = 30 + Duration.ofSeconds(7).toNanos();
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 3, bound - 20, bound - 10, ObservedOutcome.APPLIED);
-    read(point(1), bound, bound + 10);
-    read(point(2), bound + 1, bound + 10);
-    read(point(1), bound + 1, bound + 10);
-
+  void findsAReadThatIsStalerThanAPartitionAllows() { // The second write is 7 seconds old at
+    // 7000000030.
+    play("UPSERT 1 0 10, UPSERT 2 20 30, UPSERT 3 7000000010 7000000020");
+    play(
+        "read 1 7000000030 7000000040, read 2 7000000031 7000000040, read 1 7000000031 7000000040");
     assertThat(found()).containsExactlyInAnyOrder(Kind.STALE, Kind.STALE, Kind.OUTDATED);
   }
 
@@ -137,28 +128,10 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void findsAValueThatNobodyWroteAndOneFromTheFuture() {
-    read(point(1), 0, 10);
-    write(RecordedWrite.Kind.UPSERT, 1, 20, 30, ObservedOutcome.APPLIED);
-    read(point(9), 40, 50);
-
-    assertThat(found()).containsExactly(Kind.MADE_UP, Kind.MADE_UP);
-  }
-
-  @Test
-  void findsAWriteThatWasNeverSent() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.REJECTED);
-    last(point(1));
-
-    assertThat(found()).containsExactly(Kind.MADE_UP);
-  }
-
-  @Test
   void findsATornPoint() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 30, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 2, 0, 30, ObservedOutcome.APPLIED);
-    last(Optional.of(new ExpectedPoint(2, Map.of("n", 1L))));
-
+    play("UPSERT 1 0 30, UPSERT 2 0 30");
+    var torn = Optional.of(new ExpectedPoint(2, Map.of("n", 1L)));
+    history.add(new RecordedRead(POINT, torn, 1_000, 1_010, true, "test"));
     assertThat(found()).containsExactly(Kind.TORN);
   }
 
@@ -172,92 +145,6 @@ class HistoryCheckerTest {
     assertThat(ReplicatedCollection.areEqual(different, 1, 2)).isFalse();
     assertThat(ReplicatedCollection.areEqual(alone, 1, 2)).isFalse();
     assertThat(ReplicatedCollection.areEqual(same, 2, 2)).isFalse();
-  }
-
-  @Test
-  void whatIsUnknownMayHappenAtAnyTimeOrNever() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.UNKNOWN);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    read(point(2), 40, 50);
-    read(point(1), 60, 70);
-    last(point(1));
-
-    assertThat(found()).isEmpty();
-  }
-
-  @Test
-  void findsAFailedDeleteThatRunsLate() {
-    write(RecordedWrite.Kind.DELETE_IF, 1, 0, 10, ObservedOutcome.FAILED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    last(Optional.empty());
-
-    assertThat(found()).containsExactly(Kind.LOST);
-  }
-
-  @Test
-  void aFailedWriteMayBecomeVisibleLate() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.FAILED);
-    read(Optional.empty(), 20, 30);
-    last(point(1));
-
-    assertThat(found()).isEmpty();
-  }
-
-  @Test
-  void findsARetriedWriteThatRevivesAPoint() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 100, ObservedOutcome.APPLIED);
-    read(point(1), 10, 20);
-    write(RecordedWrite.Kind.DELETE, 2, 30, 40, ObservedOutcome.APPLIED);
-    last(point(1));
-
-    assertThat(found()).containsExactly(Kind.BACK);
-  }
-
-  @Test
-  void changesAtTheSameTimeComeInAnyOrder() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 20, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.DELETE, 2, 10, 30, ObservedOutcome.APPLIED);
-    read(point(1), 40, 50);
-    read(Optional.empty(), 40, 50);
-
-    assertThat(found()).isEmpty();
-  }
-
-  @Test
-  void aReadDuringAWriteSeesEither() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 40, ObservedOutcome.APPLIED);
-    read(point(1), 30, 35);
-    read(point(2), 30, 35);
-    read(point(1), 39, 60);
-
-    assertThat(found()).isEmpty();
-  }
-
-  @Test
-  void whatIsOnlyLoggedMayBeSeenLate() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.LOGGED);
-    read(Optional.empty(), 20, 30);
-    last(point(1));
-
-    assertThat(found()).isEmpty();
-  }
-
-  @Test
-  void aWriteThatWasOnlyLoggedStillComesBeforeThoseAfterIt() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.LOGGED);
-    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
-    last(point(1));
-
-    assertThat(found()).containsExactly(Kind.LOST);
-  }
-
-  @Test
-  void aPayloadThatWasOnlyLoggedMayHaveFoundNoPoint() {
-    write(RecordedWrite.Kind.OVERWRITE, 1, 0, 10, ObservedOutcome.LOGGED);
-    last(Optional.empty());
-
-    assertThat(found()).isEmpty();
   }
 
   @Test
@@ -289,49 +176,59 @@ class HistoryCheckerTest {
       boolean lost = random.nextInt(8) == 0;
       boolean unheard = lost || missing || random.nextInt(8) == 0;
       if (!lost) {
-        now = change(kind, value).apply(now);
+        now = change(kind, value, now);
       }
-      walked.add(
-          new RecordedWrite(
-              kind,
-              value,
-              0,
-              Set.of(POINT),
-              begin,
-              unheard ? begin : end,
-              unheard ? ObservedOutcome.UNKNOWN : ObservedOutcome.APPLIED,
-              "walk"));
+      var heard = unheard ? ObservedOutcome.UNKNOWN : ObservedOutcome.APPLIED;
+      var write = new PointWrite(kind, Set.of(POINT), value, 0);
+      walked.add(write.recorded(begin, unheard ? begin : end, heard, "walk"));
     }
     walked.add(new RecordedRead(POINT, now, 10_000, 10_001, true, "walk"));
     return walked;
   }
 
-  private static ExpectedPoint.Change change(RecordedWrite.Kind kind, long value) {
+  /** Returns a point after a write whose condition holds. */
+  private static Optional<ExpectedPoint> change(
+      RecordedWrite.Kind kind, long value, Optional<ExpectedPoint> before) {
     return switch (kind) {
-      case UPSERT, UPSERT_IF, INSERT -> ExpectedPoint.upsert(value);
-      case OVERWRITE -> ExpectedPoint.overwritePayload(value);
-      case SET_A -> ExpectedPoint.setPayload("a", value);
-      case SET_B -> ExpectedPoint.setPayload("b", value);
-      case SET_N, SET_N_IF -> ExpectedPoint.setPayload("n", value);
-      case DELETE, DELETE_IF -> ExpectedPoint.delete();
+      case UPSERT, UPSERT_IF, INSERT -> point(value);
+      case OVERWRITE -> before.map(old -> new ExpectedPoint(old.vector(), Map.of("o", value)));
+      case SET_A -> before.map(old -> with(old, "a", value));
+      case SET_B -> before.map(old -> with(old, "b", value));
+      case SET_N, SET_N_IF -> before.map(old -> with(old, "n", value));
+      case DELETE, DELETE_IF -> Optional.empty();
     };
   }
 
-  private void write(
-      RecordedWrite.Kind kind, long value, long begin, long end, ObservedOutcome heard) {
-    history.add(new RecordedWrite(kind, value, 0, Set.of(POINT), begin, end, heard, "test"));
+  private static ExpectedPoint with(ExpectedPoint old, String key, long value) {
+    var payload = new TreeMap<>(old.payload());
+    payload.put(key, value);
+    return new ExpectedPoint(old.vector(), payload);
   }
 
-  private void read(Optional<ExpectedPoint> found, long begin, long end) {
-    history.add(new RecordedRead(POINT, found, begin, end, false, "test"));
+  /**
+   * Adds operations to the history. Each has a kind, a value, a beginning, an end, and perhaps an
+   * outcome other than {@code APPLIED}. The {@code last} read follows all others.
+   */
+  private void play(String operations) {
+    for (var operation : operations.split(", ", -1)) {
+      var words =
+          (operation + (operation.startsWith("last") ? " 1000 1010" : " APPLIED")).split(" ", -1);
+      long value = Long.parseLong(words[1]);
+      long begin = Long.parseLong(words[2]);
+      long end = Long.parseLong(words[3]);
+      if (words[0].matches("read|last")) {
+        history.add(
+            new RecordedRead(POINT, point(value), begin, end, words[0].equals("last"), "test"));
+      } else {
+        var write = new PointWrite(RecordedWrite.Kind.valueOf(words[0]), Set.of(POINT), value, 0);
+        history.add(write.recorded(begin, end, ObservedOutcome.valueOf(words[4]), "test"));
+      }
+    }
   }
 
-  private void last(Optional<ExpectedPoint> found) {
-    history.add(new RecordedRead(POINT, found, 1_000, 1_010, true, "test"));
-  }
-
+  /** Returns an upserted point, or none for 0. */
   private static Optional<ExpectedPoint> point(long number) {
-    return ExpectedPoint.upsert(number).apply(Optional.empty());
+    return Optional.of(new ExpectedPoint(number, Map.of("n", number))).filter(_ -> number > 0);
   }
 
   private Iterable<Kind> found() {

@@ -156,16 +156,7 @@ final class HistoryClients implements AutoCloseable {
         // A retry that is rejected or fails says nothing about the attempts before it.
         outcome = hasResult(retried) ? retried : ObservedOutcome.UNKNOWN;
       }
-      var recorded =
-          new RecordedWrite(
-              write.kind(),
-              write.value(),
-              write.expected(),
-              write.points(),
-              begin,
-              System.nanoTime(),
-              outcome,
-              where.toString());
+      var recorded = write.recorded(begin, System.nanoTime(), outcome, where.toString());
       history.add(recorded);
       workload.onWrite(write, outcome);
       if (keyed && hasResult(outcome) && dice.oneIn(3)) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that client histories under faults are consistent. {@code -Dseed=N} reproduces the random
  * choices.
  */
-@Timeout(600)
 @Tag("extended")
 class HistoryFaultTest extends ClusterTestBase {
   private static final Duration LENGTH = Duration.ofSeconds(15);

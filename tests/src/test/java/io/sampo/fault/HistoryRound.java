@@ -280,20 +280,7 @@ final class HistoryRound {
           hasHalves && (nemesis.wasPartitioned(one.begin(), one.at()) || isOfHalves(one));
       case MISSED -> nemesis.wasPartitioned(one.begin(), one.at()) || isOfHalves(one);
       case GONE -> isOfHalves(one);
-      case LOST,
-          SECOND_WINNER,
-          BACK,
-          MADE_UP,
-          TORN,
-          NOT_LINEARIZABLE,
-          REGRESSED,
-          GAP,
-          UNCHECKED,
-          OTHER_RESULT,
-          UNEQUAL,
-          METADATA,
-          NOT_WELL ->
-          false;
+      default -> false;
     };
   }
 

@@ -10,10 +10,8 @@ import io.sampo.peers.SmallDisk;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests operations beside a hung disk. Uses file systems of its own, which only root can mount. */
-@Timeout(600)
 @Tag("long")
 class HungDiskFaultTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -11,15 +11,16 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the temporary or permanent loss of the leader or of the coordinator's host. */
-@Timeout(240)
+@Tag("long")
 class LeaderFaultTest extends ClusterTestBase {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final int CLIENTS = 3;
 
   @Test
-  @Tag("long")
   void anotherPeerLeadsAfterTheLeaderWasKilledAndItFollowsWhenItIsBack() {
     var cluster = clusters.shared();
     var leader = cluster.leader();
@@ -34,32 +35,17 @@ class LeaderFaultTest extends ClusterTestBase {
     assertThat(leader.lists("meanwhile")).isTrue();
   }
 
-  @Test
-  @Tag("long")
-  void aLeaderThatIsPausedForASecondIsBackAtOnce() {
-    pauseOfTheLeader(Duration.ofSeconds(1));
-  }
-
-  @Test
-  @Tag("long")
-  void aLeaderThatIsPausedForTenSecondsFollowsTheNextOne() {
-    pauseOfTheLeader(Duration.ofSeconds(10));
-  }
-
-  @Test
-  @Tag("long")
-  void aLeaderThatIsPausedForAMinuteFollowsTheNextOne() {
-    pauseOfTheLeader(Duration.ofSeconds(60));
-  }
-
-  private void pauseOfTheLeader(Duration length) {
+  /** After a second it is back at once, and later it follows the next leader. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, 60})
+  void aPausedLeaderLosesNoChange(int seconds) {
     var cluster = clusters.started(3);
     var ledger = new CollectionLedger();
     var leader = cluster.leader();
 
     try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, Duration.ZERO)) {
       leader.pause();
-      Waits.pause(length);
+      Waits.pause(Duration.ofSeconds(seconds));
       leader.resume();
     }
 
@@ -68,7 +54,6 @@ class LeaderFaultTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   @Timeout(900)
   void acknowledgedCommandsSurviveTheCoordinatorsHostAndRejectedOnesDoNotAppear() {
     var cluster = clusters.started(3);

@@ -1,5 +1,6 @@
 package io.sampo.fault;
 
+import io.sampo.junit.process.Shell;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public final class ListenerBench {
     try (var cluster = LocalCluster.cuttable(folder, 3)) {
       new ListenerBench(cluster).run();
     }
-    LocalCluster.delete(folder);
+    Shell.delete(folder);
   }
 
   private void run() {

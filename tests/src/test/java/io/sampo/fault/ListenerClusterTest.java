@@ -9,13 +9,11 @@ import io.sampo.peers.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests two normal peers and a listener, which has founded the cluster and so leads it at first.
  */
 @Tag("long")
-@Timeout(600)
 class ListenerClusterTest extends ClusterTestBase {
   private static final int POINTS = 40;
 

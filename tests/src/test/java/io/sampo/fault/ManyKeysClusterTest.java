@@ -86,9 +86,8 @@ class ManyKeysClusterTest extends ClusterTestBase {
         COLLECTION + "/shards",
         "{'shard_key': %d, 'replication_factor': 2, 'initial_state': 'Active'}".formatted(key));
     if (key % USED_EVERY == 0) {
-      peer.call(
-          "PUT",
-          COLLECTION + "/points?wait=true",
+      peer.upsert(
+          COLLECTION,
           "{'shard_key': %d, 'points': [{'id': 1, 'vector': {'text': [1], 'image': [2]}, 'payload': {'rank': 1}}]}"
               .formatted(key));
     }

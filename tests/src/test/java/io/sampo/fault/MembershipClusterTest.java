@@ -10,10 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests peers that join, change address, leave or are denied admission. */
-@Timeout(180)
 @Tag("extended")
 class MembershipClusterTest extends ClusterTestBase {
   private static final int REJECTED_JOIN = 101;
@@ -59,7 +57,7 @@ class MembershipClusterTest extends ClusterTestBase {
     for (var peer : cluster.peers()) {
       var id = peer.id();
       peer.kill();
-      cluster.move(peer);
+      peer.move();
       peer.start();
       cluster.awaitHealth();
       assertThat(peer.id()).isEqualTo(id);
@@ -78,7 +76,7 @@ class MembershipClusterTest extends ClusterTestBase {
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
     collection.fill(cluster.peer(0), 20, 1);
     cluster.peers().forEach(Peer::kill);
-    cluster.peers().forEach(cluster::move);
+    cluster.peers().forEach(Peer::move);
 
     cluster.peer(0).launchAnew(Optional.empty());
     cluster.peer(0).process().awaitReady();

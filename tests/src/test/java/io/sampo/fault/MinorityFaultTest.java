@@ -11,10 +11,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests what a peer without a majority does under default settings. */
-@Timeout(400)
 @Tag("extended")
 class MinorityFaultTest extends ClusterTestBase {
 

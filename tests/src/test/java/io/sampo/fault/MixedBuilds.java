@@ -59,8 +59,13 @@ final class MixedBuilds {
 
   /** Creates a collection whose definition is large enough for its log entry to be compressed. */
   private void takesLarge() {
-    var body = "{'vectors': {'size': 2, 'distance': 'Dot'}, 'metadata': {'k': '%s'}}";
-    cluster.peer(0).call("PUT", "/collections/" + LARGE, body.formatted("long ".repeat(20_000)));
+    cluster
+        .peer(0)
+        .call(
+            "PUT",
+            "/collections/" + LARGE,
+            "{'vectors': {'size': 2, 'distance': 'Dot'}, 'metadata': {'k': '%s'}}"
+                .formatted("long ".repeat(20_000)));
     cluster.awaitEverywhere(LARGE);
   }
 

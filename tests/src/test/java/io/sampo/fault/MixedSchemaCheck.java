@@ -29,10 +29,7 @@ final class MixedSchemaCheck {
       peer.call("DELETE", COLLECTION + "/vectors/image?wait=true", "");
       peer.call("DELETE", COLLECTION + "/index/rank?wait=true", "");
       peer.call("PUT", COLLECTION + "/vectors/image?wait=true", "{'dense': %s}".formatted(VECTOR));
-      peer.call(
-          "PUT",
-          COLLECTION + "/index?wait=true",
-          "{'field_name': 'rank', 'field_schema': 'integer'}");
+      peer.index(COLLECTION, "rank", "integer");
       upsert(peer, 2);
       for (var reader : cluster.peers()) {
         var points =
@@ -47,9 +44,8 @@ final class MixedSchemaCheck {
   }
 
   private static void upsert(Peer peer, int id) {
-    peer.call(
-        "PUT",
-        COLLECTION + "/points?wait=true",
+    peer.upsert(
+        COLLECTION,
         "{'points': [{'id': %d, 'vector': {'text': [1], 'image': [2]}, 'payload': {'rank': %d}}]}"
             .formatted(id, id));
   }

@@ -7,10 +7,8 @@ import io.sampo.peers.LocalCluster;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests moving and replicating shards under client reads and writes. */
-@Timeout(180)
 @Tag("extended")
 class MovedShardClusterTest extends ClusterTestBase {
 

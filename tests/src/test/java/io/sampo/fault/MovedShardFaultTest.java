@@ -10,11 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests killing a peer in the middle of a shard move, under reads and writes. */
 @Tag("long")
-@Timeout(240)
 class MovedShardFaultTest extends ClusterTestBase {
 
   /** Enough points for the move to outlast killing a peer. */

@@ -9,13 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests a listener peer, a peer in recovery mode and a peer with corrupt data. The subject is
  * always the second of three peers, which all hold a replica of the only shard.
  */
-@Timeout(300)
 class NodeModeClusterTest extends ClusterTestBase {
   private static final int POINTS = 50;
 

@@ -11,10 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests network partitions between peers. */
-@Timeout(180)
 @Tag("extended")
 class PartitionFaultTest extends ClusterTestBase {
 
@@ -43,7 +41,6 @@ class PartitionFaultTest extends ClusterTestBase {
   /** After their restarts, no actor system remembers the removal, and so none reports it. */
   @Test
   @Tag("long")
-  @Timeout(400)
   void aCoordinatorThatMissedItsRemovalJoinsTheControlClusterAgain() {
     var cluster = clusters.cuttable(3).start();
     var isolated = cluster.coordinatorsHost();
@@ -84,9 +81,7 @@ class PartitionFaultTest extends ClusterTestBase {
     cut.accept(cluster.network(), affected.number());
     created(cluster, other.number(), "meanwhile");
 
-    cluster.network().heal();
-    cluster.awaitHealth();
-    assertThat(cluster.awaitSameCollections()).contains("meanwhile");
+    assertKeptAfterHealing(cluster, "meanwhile");
   }
 
   @Test
@@ -100,9 +95,7 @@ class PartitionFaultTest extends ClusterTestBase {
     created(cluster, leader.number(), "meanwhile");
     assertThat(isolated.create("alone", Duration.ofSeconds(3)).isOk()).isFalse();
 
-    cluster.network().heal();
-    cluster.awaitHealth();
-    assertThat(cluster.awaitSameCollections()).contains("meanwhile");
+    assertKeptAfterHealing(cluster, "meanwhile");
   }
 
   @Test
@@ -116,9 +109,7 @@ class PartitionFaultTest extends ClusterTestBase {
     cluster.network().cutBothWays(leader.number(), cut.number());
     created(cluster, between.number(), "meanwhile");
 
-    cluster.network().heal();
-    cluster.awaitHealth();
-    assertThat(cluster.awaitSameCollections()).contains("meanwhile");
+    assertKeptAfterHealing(cluster, "meanwhile");
   }
 
   /**
@@ -127,7 +118,6 @@ class PartitionFaultTest extends ClusterTestBase {
    */
   @Test
   @Tag("long")
-  @Timeout(400)
   void aFollowerThatIsCutFromTheLeaderDoesNotKeepAShardToItself() {
     var cluster = clusters.cuttable(3);
     cluster.set("cluster.consensus.silence_limit_ms", "10000");
@@ -145,7 +135,7 @@ class PartitionFaultTest extends ClusterTestBase {
     cluster.awaitTrue(
         "the end of the follower's write",
         () -> {
-          cluster.network().closeRoute(cut.number(), leader.number());
+          cluster.network().closeConnections(cut.number(), leader.number());
           return first.isDone();
         });
     cluster.awaitOk("a write through the leader", () -> collection.upsert(leader, 2, 2));
@@ -175,6 +165,12 @@ class PartitionFaultTest extends ClusterTestBase {
     created(cluster, 1, "slowly");
     cluster.awaitHealth();
     assertThat(cluster.awaitSameCollections()).contains("slowly");
+  }
+
+  private static void assertKeptAfterHealing(LocalCluster cluster, String collection) {
+    cluster.network().heal();
+    cluster.awaitHealth();
+    assertThat(cluster.awaitSameCollections()).contains(collection);
   }
 
   /** Creates a collection, retrying if necessary. */

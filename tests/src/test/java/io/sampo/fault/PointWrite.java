@@ -11,6 +11,10 @@ record PointWrite(Kind kind, Set<Long> points, long value, long expected) {
     points = Set.copyOf(points);
   }
 
+  RecordedWrite recorded(long begin, long end, RecordedWrite.ObservedOutcome heard, String where) {
+    return new RecordedWrite(kind, value, expected, points, begin, end, heard, where);
+  }
+
   /** Returns the request, with the given query string. */
   Request request(String collection, String options) {
     record Call(String method, String path, String members) {}

@@ -3,6 +3,7 @@ package io.sampo.fault;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.harness.Json;
+import io.sampo.harness.Program;
 import io.sampo.harness.Rest;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.List;
 /** A Prometheus process on loopback that scrapes a cluster and evaluates rules. */
 final class Prometheus implements AutoCloseable {
 
-  private final Process process;
+  private final Program.Daemon process;
   private final URI url;
 
   Prometheus(Path folder, Path rules, LocalCluster cluster) throws IOException {
@@ -34,15 +35,11 @@ final class Prometheus implements AutoCloseable {
             """
                 .formatted(Json.of(rules.toString()), Json.of(targets)));
     url = URI.create("http://127.0.0.1:" + FreePortAllocator.next());
+    var data = "--storage.tsdb.path=" + folder.resolve("data");
+    var address = "--web.listen-address=" + url.getAuthority();
     process =
-        new ProcessBuilder(
-                "prometheus",
-                "--config.file=" + config,
-                "--storage.tsdb.path=" + folder.resolve("data"),
-                "--web.listen-address=" + url.getAuthority())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("prometheus.log").toFile())
-            .start();
+        Program.of("prometheus", "--config.file=" + config, data, address)
+            .start(folder.resolve("prometheus.log"));
   }
 
   boolean isReady() {
@@ -72,6 +69,6 @@ final class Prometheus implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

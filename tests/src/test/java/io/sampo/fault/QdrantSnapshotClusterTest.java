@@ -19,12 +19,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores Qdrant's snapshots into processes: by URL in a cluster, and by flags at startup. */
 @Tag("long")
-@Timeout(300)
 class QdrantSnapshotClusterTest extends ClusterTestBase {
 
   @Test
@@ -48,21 +46,15 @@ class QdrantSnapshotClusterTest extends ClusterTestBase {
   }
 
   private static boolean haveTwoCopies(List<Peer> peers, int points) {
-    int copies = 0;
-    for (var peer : peers) {
-      if (peer.get("/collections/named").json().at("/result").path("points_count").asInt()
-          != points) {
-        return false;
-      }
-      for (var shard :
-          peer.get("/collections/named/cluster").json().at("/result").path("local_shards")) {
-        if (!shard.path("state").asText().equals("Active")) {
-          return false;
-        }
-        copies += shard.path("points_count").asInt();
-      }
-    }
-    return copies == 2 * points;
+    var collections = peers.stream().map(peer -> peer.below("/collections/named")).toList();
+    var replicas =
+        collections.stream()
+            .flatMap(one -> one.get("/cluster").json().at("/result/local_shards").valueStream())
+            .toList();
+    return collections.stream()
+            .allMatch(one -> one.get("").json().at("/result/points_count").asInt() == points)
+        && replicas.stream().allMatch(one -> one.path("state").asText().equals("Active"))
+        && replicas.stream().mapToInt(one -> one.path("points_count").asInt()).sum() == 2 * points;
   }
 
   @Test

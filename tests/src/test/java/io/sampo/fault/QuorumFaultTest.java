@@ -10,23 +10,20 @@ import io.sampo.peers.Peer;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests a cluster that has lost its quorum. */
-@Timeout(180)
+@Tag("long")
 class QuorumFaultTest extends ClusterTestBase {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(3);
 
   @Test
-  @Tag("long")
   void aLeaderWithoutFollowersRejectsChangesAndShowsItsMetadata() {
     var cluster = clusters.started(3);
     withoutMajority(cluster, cluster.leader());
   }
 
   @Test
-  @Tag("long")
   void aFollowerAloneRejectsChangesAndShowsItsMetadata() {
     var cluster = clusters.started(3);
     withoutMajority(cluster, cluster.followers().getFirst());
@@ -69,7 +66,6 @@ class QuorumFaultTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aChangeThatTimedOutCommitsLateOnlyIfItsOutcomeWasReportedUnknown() {
     var cluster = clusters.started(3);
     var ledger = new CollectionLedger();
@@ -89,7 +85,6 @@ class QuorumFaultTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void twoOfThreeThatWereAllKilledAreEnough() {
     var cluster = clusters.started(3);
     cluster.peer(0).create("kept", READY_LIMIT).require(200);
@@ -105,7 +100,6 @@ class QuorumFaultTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aLoneSurvivorThatWasRestartedShowsWhatItKnows() {
     var cluster = clusters.shared();
     cluster.peer(0).create("kept", READY_LIMIT).require(200);

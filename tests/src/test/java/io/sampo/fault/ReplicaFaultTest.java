@@ -3,21 +3,17 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Waits;
-import io.sampo.peers.ClusterTestBase;
-import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.SharedClusterTestBase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the peer failures that replication should tolerate. */
 @Tag("long")
-@Timeout(180)
-class ReplicaFaultTest extends ClusterTestBase {
+class ReplicaFaultTest extends SharedClusterTestBase {
   private static final Duration ABSENCE = Duration.ofSeconds(5);
 
   /** Timeout for a JVM start plus the recovery of its replicas. */
@@ -28,13 +24,6 @@ class ReplicaFaultTest extends ClusterTestBase {
    * with it, because a busy machine can delay any single request.
    */
   private static final Duration STALL = Duration.ofMillis(700);
-
-  private LocalCluster cluster;
-
-  @BeforeEach
-  void takeCluster() {
-    cluster = clusters.shared();
-  }
 
   @Test
   void aKilledReplicaIsDeadAndAllEndEqualWhateverAWriteThatNeedsAllIsAnswered() {

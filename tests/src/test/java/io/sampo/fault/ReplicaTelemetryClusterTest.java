@@ -10,10 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests how telemetry and metrics report replicas while a peer is down. */
-@Timeout(180)
 @Tag("extended")
 class ReplicaTelemetryClusterTest extends ClusterTestBase {
   private static final int POINTS = 30;

@@ -60,14 +60,17 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
 
   /** Returns the request that creates the collection. */
   Request creation(int factor, String metadata) {
-    var settings =
-        ", 'shard_number': %d, 'replication_factor': %d, 'write_consistency_factor': %d, 'metadata': %s";
-    return creationWith(settings.formatted(shards, copies, factor, metadata));
+    return creationWith(
+        ", 'shard_number': %d, 'replication_factor': %d, 'write_consistency_factor': %d, 'metadata': %s"
+            .formatted(shards, copies, factor, metadata));
   }
 
   private Request creationWith(String settings) {
-    var body = "{'vectors': {'size': %d, 'distance': 'Euclid'}%s}";
-    return Request.of("PUT", path(), body.formatted(PointReads.DIMENSION, settings));
+    return Request.of(
+        "PUT",
+        path(),
+        "{'vectors': {'size': %d, 'distance': 'Euclid'}%s}"
+            .formatted(PointReads.DIMENSION, settings));
   }
 
   private void awaitCreation(Request request) {
@@ -122,13 +125,18 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     return command(asked, "drop_replica", "{'shard_id': 0, 'peer_id': %d}".formatted(holder.id()));
   }
 
+  /** Returns a write that waits, and whose condition, if any, is that {@code n} is 0. */
+  Request request(RecordedWrite.Kind kind, Set<Long> points, long value) {
+    return new PointWrite(kind, points, value, 0).request(name, "wait=true");
+  }
+
   Response upsert(Rest peer, long point, long number) {
     return upsert(peer, point, number, "weak");
   }
 
   Response upsert(Rest peer, long point, long number, String ordering) {
-    var write = new PointWrite(RecordedWrite.Kind.UPSERT, Set.of(point), number, 0);
-    return peer.within(RESPONSE_LIMIT).send(write.request(name, "wait=true&ordering=" + ordering));
+    var write = request(RecordedWrite.Kind.UPSERT, Set.of(point), number);
+    return peer.within(RESPONSE_LIMIT).send(write.parameter("ordering", ordering));
   }
 
   /** Sends an upsert that must succeed. */
@@ -146,9 +154,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     IntFunction<String> point =
         id -> "{'id': %d, 'vector': %s}".formatted(id, PointReads.vector(id));
     for (int first = BATCH; first < points + BATCH; first += BATCH) {
-      cluster
-          .peer(0)
-          .call("PUT", path() + "/points?wait=true", Json.points(first, first + BATCH, point));
+      cluster.peer(0).upsert(path(), Json.points(first, first + BATCH, point));
     }
     return this;
   }
@@ -236,11 +242,8 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   Map<Integer, Map<String, String>> digests() {
     var digests = new TreeMap<Integer, Map<String, String>>();
     for (var peer : cluster.running()) {
-      for (var shard :
-          peer.get(path() + "/digest")
-              .ifOk()
-              .map(all -> Json.elements(all.path("shards")))
-              .orElse(List.of())) {
+      var result = peer.get(path() + "/digest").ifOk().orElse(Json.object());
+      for (var shard : result.path("shards")) {
         var content = shard.path("points_count") + " points " + shard.path("digest").asText();
         digests
             .computeIfAbsent(shard.path("shard_id").asInt(), _ -> new TreeMap<>())

@@ -9,13 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests adding a shard under reads and writes, with a peer killed in each resharding stage. */
 @Tag("long")
-@Timeout(600)
 class ReshardingFaultTest extends ClusterTestBase {
   private static final int POINTS = 6_000;
 

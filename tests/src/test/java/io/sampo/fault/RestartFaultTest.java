@@ -9,10 +9,8 @@ import io.sampo.peers.LocalCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests restarting a peer after the cluster metadata changed in its absence. */
-@Timeout(240)
 @Tag("long")
 class RestartFaultTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -9,11 +9,9 @@ import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Requests reach a peer as it resumes from a pause, in which it has missed metadata changes. */
 @Tag("long")
-@Timeout(240)
 class ResumedPeerClusterTest extends ClusterTestBase {
   private static final String COLLECTION = "{'vectors': {}, 'replication_factor': 3}";
   private static final String INDEX = "{'field_name': 'a', 'field_schema': 'integer'}";
@@ -64,7 +62,7 @@ class ResumedPeerClusterTest extends ClusterTestBase {
 
   private static JsonNode upsert(Peer peer, String collection, long id) {
     var body = "{'points': [{'id': %d, 'vector': {}}]}".formatted(id);
-    return peer.call("PUT", "/collections/" + collection + "/points?wait=true", body);
+    return peer.upsert("/collections/" + collection, body);
   }
 
   private static JsonNode find(Peer peer, String collection, long id) {

@@ -8,14 +8,12 @@ import io.sampo.peers.Peer;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A removed peer starts on its old disk, serves again and gets replicas. */
-@Timeout(240)
+@Tag("long")
 class ReturningPeerClusterTest extends ClusterTestBase {
 
   @Test
-  @Tag("long")
   void aDrainedPeerReturnsWithBootstrapAlone() {
     var cluster = clusters.shared();
     var collection = ReplicatedCollection.create(cluster, 3, 1, 1);
@@ -31,7 +29,6 @@ class ReturningPeerClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aPeerReturnsAfterARemovalWhileItWasDownAndAgainAfterADrain() {
     var cluster = clusters.started(3);
     balance(cluster, "on");

@@ -50,9 +50,11 @@ final class RoundChanges {
   }
 
   private void writeExpired(long id) {
-    var body = "{'points': [{'id': %d, 'vector': %s, 'payload': {'at': '2001-01-01T00:00:00Z'}}]}";
     var peer = peers.get((int) (id % peers.size())).within(LIMIT);
-    peer.put(collection.path() + "/points", body.formatted(id, PointReads.vector(id)));
+    peer.put(
+        collection.path() + "/points",
+        "{'points': [{'id': %d, 'vector': %s, 'payload': {'at': '2001-01-01T00:00:00Z'}}]}"
+            .formatted(id, PointReads.vector(id)));
   }
 
   /** Checks both consumers, as in {@link ChangeConsumer#check}. */

@@ -76,8 +76,12 @@ final class RoundMoments {
 
   private Map<Long, ExpectedPoint> read(long millis, List<Long> points) {
     var copy = new ReplicatedCollection(cluster, collection.name() + "-moment", 0, 0);
-    var body = "{'collection': '%s', 'at': %d, 'as': '%s'}";
-    anyPeer().call("POST", "/restores", body.formatted(collection.name(), millis, copy.name()));
+    anyPeer()
+        .call(
+            "POST",
+            "/restores",
+            "{'collection': '%s', 'at': %d, 'as': '%s'}"
+                .formatted(collection.name(), millis, copy.name()));
     var found = copy.awaitPoints(anyPeer(), points);
     anyPeer().delete(copy.path() + "?timeout=60").require(200);
     return found;

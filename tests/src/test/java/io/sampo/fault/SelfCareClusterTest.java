@@ -7,12 +7,10 @@ import io.sampo.peers.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that a cluster restores its replication factor automatically as peers are drained or lost.
  */
-@Timeout(180)
 class SelfCareClusterTest extends ClusterTestBase {
 
   @Test
@@ -72,9 +70,7 @@ class SelfCareClusterTest extends ClusterTestBase {
     var cluster = clusters.started(3);
     var one = ReplicatedCollection.create(cluster, 2, 1, 1);
     for (int factor : List.of(3, 2)) {
-      cluster
-          .peer(1)
-          .call("PATCH", one.path(), "{'params': {'replication_factor': %d}}".formatted(factor));
+      cluster.peer(1).patch(one.path(), "{'params': {'replication_factor': %d}}".formatted(factor));
       one.with(2, factor).awaitActive();
     }
   }

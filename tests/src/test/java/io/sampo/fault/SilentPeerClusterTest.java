@@ -8,10 +8,8 @@ import io.sampo.peers.ClusterTestBase;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests a pause of the peer that holds a shard's only replica. */
-@Timeout(240)
 @Tag("extended")
 class SilentPeerClusterTest extends ClusterTestBase {
 

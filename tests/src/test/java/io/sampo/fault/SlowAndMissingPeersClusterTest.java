@@ -20,11 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Reads from real peers while one of them is slow or down. */
 @Tag("long")
-@Timeout(600)
 class SlowAndMissingPeersClusterTest extends ClusterTestBase {
   private static final Duration DELAY = Duration.ofMillis(50);
   private static final int READS = 2000;

@@ -18,13 +18,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that a snapshot taken on one peer can be restored on another, and that all replicas
  * converge.
  */
-@Timeout(180)
 @Tag("extended")
 class SnapshotClusterTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofSeconds(60);

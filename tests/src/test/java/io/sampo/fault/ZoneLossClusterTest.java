@@ -32,13 +32,10 @@ class ZoneLossClusterTest extends ClusterTestBase {
       peer.set("cluster.recovery.grace_s", "15");
       peer.start();
     }
-    cluster.awaitTrue(
+    cluster.await(
         "all zones published",
-        () ->
-            overview(cluster.peer(0)).findValues("zone").stream()
-                    .filter(JsonNode::isTextual)
-                    .count()
-                == 12);
+        () -> overview(cluster.peer(0)).findValues("zone"),
+        zones -> zones.stream().filter(JsonNode::isTextual).count() == 12);
     awaitVoters(cluster, List.of(1L, 2L, 2L));
     var collection = ReplicatedCollection.create(cluster, 8, 3, 2);
     var lostZone = zone(cluster.leader());

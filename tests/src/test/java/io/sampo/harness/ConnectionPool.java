@@ -40,7 +40,7 @@ final class ConnectionPool {
     var client = take(server);
     try {
       var reply =
-          client.sendOnce(
+          client.send(
               request.method(), request.target(), headers, contentOf(request), request.limit());
       release(server, client);
       var text = reply.text();

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.commons.io.function.Uncheck;
 
 /** Connects to a server's gRPC port on loopback. */
 public final class GrpcClients {
@@ -64,7 +65,7 @@ public final class GrpcClients {
     }
   }
 
-  /** Describes a method whose requests are serialized already, and whose responses are ignored. */
+  /** Describes a method whose messages are serialized. */
   public static MethodDescriptor<byte[], byte[]> rawMethod(String fullName) {
     var bytes =
         new MethodDescriptor.Marshaller<byte[]>() {
@@ -75,7 +76,7 @@ public final class GrpcClients {
 
           @Override
           public byte[] parse(InputStream response) {
-            return new byte[0];
+            return Uncheck.get(response::readAllBytes);
           }
         };
     return MethodDescriptor.newBuilder(bytes, bytes)

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.commons.io.function.Uncheck;
 
 /** Builds and compares JSON. */
@@ -58,6 +59,11 @@ public final class Json {
 
   public static List<JsonNode> elements(JsonNode array) {
     return array.valueStream().collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /** Returns the elements of an array in which a member has this text. */
+  public static Stream<JsonNode> where(JsonNode array, String member, Object text) {
+    return array.valueStream().filter(one -> one.path(member).asText().equals(text.toString()));
   }
 
   /** Reads a file of the class path. */

@@ -2,6 +2,7 @@ package io.sampo.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.Uncheck;
 
-/** A command that runs to its end, without input. None of its processes outlives it. */
+/** A command without input. None of its processes outlives a {@link #run}. */
 public final class Program {
   private final ProcessBuilder builder;
   private Duration limit = Duration.ofMinutes(10);
@@ -77,7 +78,8 @@ public final class Program {
     var result = run();
     if (result.code() != 0) {
       throw new Violation(
-          "a program failed", builder.command() + "\n" + result.output() + result.errors());
+          "a program failed",
+          "%s\n%s%s".formatted(builder.command(), result.output(), result.errors()));
     }
     return result.output();
   }
@@ -86,6 +88,19 @@ public final class Program {
   public Result run() {
     return Uncheck.get(() ->
         runWith(Files.createTempFile("sampo", ".out"), Files.createTempFile("sampo", ".err")));
+  }
+
+  /** A program that runs until it is closed. */
+  public record Daemon(Process process) implements AutoCloseable {
+    @Override
+    public void close() {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+
+  /** Starts a server, whose output goes to a file. */
+  public Daemon start(Path log) {
+    return new Daemon(Uncheck.get(builder.redirectOutput(Redirect.appendTo(log.toFile()))::start));
   }
 
   private Result runWith(Path output, Path errors) throws IOException {

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * request at a time. Not thread-safe.
  */
 public final class RawHttpClient implements Closeable {
-  private static final Duration RESPONSE_LIMIT = Duration.ofMinutes(2);
   private static final int CONNECT_MILLIS = 5_000;
 
   /** An HTTP response, with lower-case header names. */
@@ -37,57 +36,45 @@ public final class RawHttpClient implements Closeable {
 
   private final String host;
   private final int port;
-  private Duration responseLimit = RESPONSE_LIMIT;
   private @Nullable Socket socket;
-  private @Nullable InputStream in;
+  private InputStream in = InputStream.nullInputStream();
 
   public RawHttpClient(URI base) {
     this.host = base.getHost();
     this.port = base.getPort();
   }
 
-  /** Sends a JSON request with no additional headers. */
-  public Reply send(String method, String target, Optional<String> body) throws IOException {
-    return send(method, target, Map.of("Content-Type", "application/json"), body);
-  }
-
-  /** Sends a request, retrying once if the server had closed the keep-alive connection. */
-  public Reply send(
-      String method, String target, Map<String, String> headers, Optional<String> body)
-      throws IOException {
-    return sendBytes(
-        method, target, headers, body.map(text -> text.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  /** Sends a request with a binary body. */
-  public Reply sendBytes(
-      String method, String target, Map<String, String> headers, Optional<byte[]> bytes)
-      throws IOException {
-    boolean reused = socket != null;
-    try {
-      return exchange(method, target, headers, bytes);
-    } catch (IOException e) {
-      close();
-      if (!reused) {
-        throw e;
-      }
-      return exchange(method, target, headers, bytes);
-    }
-  }
-
   /** Sends a request exactly once, on a new connection if the server has closed the last one. */
-  Reply sendOnce(
+  public Reply send(
       String method,
       String target,
       Map<String, String> headers,
       Optional<byte[]> body,
       Duration limit)
       throws IOException {
-    responseLimit = limit;
-    if (socket != null && !isOpen(socket.getChannel())) {
+    var head =
+        new StringBuilder(
+            "%s %s HTTP/1.1\r\nHost: %s:%d\r\n".formatted(method, target, host, port));
+    headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+    body.ifPresent(bytes -> head.append("Content-Length: ").append(bytes.length).append("\r\n"));
+    var request = new ByteArrayOutputStream();
+    request.writeBytes(head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8));
+    body.ifPresent(request::writeBytes);
+    var connection = connect();
+    connection.setSoTimeout((int) limit.toMillis());
+    request.writeTo(connection.getOutputStream());
+    return receive(method);
+  }
+
+  private Socket connect() throws IOException {
+    if (socket == null || !isOpen(socket.getChannel())) {
       close();
+      socket = SocketChannel.open().socket();
+      socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+      socket.setTcpNoDelay(true);
+      in = new BufferedInputStream(socket.getInputStream());
     }
-    return exchange(method, target, headers, body);
+    return socket;
   }
 
   private static boolean isOpen(SocketChannel channel) {
@@ -99,33 +86,6 @@ public final class RawHttpClient implements Closeable {
     } catch (IOException _) {
       return false;
     }
-  }
-
-  private Reply exchange(
-      String method, String target, Map<String, String> headers, Optional<byte[]> body)
-      throws IOException {
-    var connection = socket;
-    if (connection == null) {
-      connection = SocketChannel.open().socket();
-      connection.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
-      connection.setTcpNoDelay(true);
-      socket = connection;
-      in = new BufferedInputStream(connection.getInputStream());
-    }
-    connection.setSoTimeout((int) responseLimit.toMillis());
-    var head = new StringBuilder();
-    head.append(method).append(' ').append(target).append(" HTTP/1.1\r\n");
-    head.append("Host: ").append(host).append(':').append(port).append("\r\n");
-    headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
-    body.ifPresent(bytes -> head.append("Content-Length: ").append(bytes.length).append("\r\n"));
-    head.append("\r\n");
-    var out = connection.getOutputStream();
-    var request = new ByteArrayOutputStream();
-    request.writeBytes(head.toString().getBytes(StandardCharsets.UTF_8));
-    body.ifPresent(request::writeBytes);
-    request.writeTo(out);
-    out.flush();
-    return receive(method);
   }
 
   private Reply receive(String method) throws IOException {
@@ -162,7 +122,7 @@ public final class RawHttpClient implements Closeable {
   }
 
   private byte[] exactly(int length) throws IOException {
-    var bytes = input().readNBytes(length);
+    var bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException("closed within the body");
     }
@@ -171,7 +131,7 @@ public final class RawHttpClient implements Closeable {
 
   private String line() throws IOException {
     var line = new ByteArrayOutputStream();
-    for (int c = input().read(); c != '\n'; c = input().read()) {
+    for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0) {
         throw new EOFException("closed before the answer was complete");
       }
@@ -180,21 +140,10 @@ public final class RawHttpClient implements Closeable {
     return line.toString(StandardCharsets.UTF_8).strip();
   }
 
-  private InputStream input() throws IOException {
-    var input = in;
-    if (input == null) {
-      throw new EOFException("not connected");
-    }
-    return input;
-  }
-
   @Override
   public void close() throws IOException {
-    var connection = socket;
-    socket = null;
-    in = null;
-    if (connection != null) {
-      connection.close();
+    if (socket != null) {
+      socket.close();
     }
   }
 }

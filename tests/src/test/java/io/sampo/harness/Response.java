@@ -63,9 +63,8 @@ public record Response(
   }
 
   public Response requireArrival() {
-    if (!hasArrived()) {
-      throw new Violation(request.name() + " got no response", text + " for " + request.target());
-    }
+    Violation.require(
+        hasArrived(), request.name() + " got no response", "%s for %s", text, request.target());
     return this;
   }
 

@@ -54,6 +54,27 @@ public interface Rest {
     return send("PUT", path, json);
   }
 
+  /** Upserts into the collection at a path, which must succeed, and waits for the points. */
+  default JsonNode upsert(String collection, String json) {
+    return call("PUT", collection + "/points?wait=true", json);
+  }
+
+  /** Creates a payload index in the collection at a path, and waits for it. */
+  default JsonNode index(String collection, String field, String type) {
+    var body = "{'field_name': '%s', 'field_schema': '%s'}".formatted(field, type);
+    return call("PUT", collection + "/index?wait=true", body);
+  }
+
+  /** Changes the collection at a path, which must succeed. */
+  default JsonNode patch(String collection, String json) {
+    return call("PATCH", collection, json);
+  }
+
+  /** Returns the exact number of points in the collection at a path. */
+  default int count(String collection) {
+    return call("POST", collection + "/points/count", "{'exact': true}").required("count").asInt();
+  }
+
   /** Sends a request that must succeed, and returns its result. */
   default JsonNode call(String method, String path, String json) {
     return send(method, path, json).result();

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.contract.SampoProcess;
 import io.sampo.harness.Json;
 import io.sampo.harness.Rest;
-import io.sampo.peers.LocalCluster;
+import io.sampo.junit.process.Shell;
+import io.sampo.peers.Peer;
 import io.sampo.storage.keyvalue.LevelDbStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,16 +45,13 @@ class DamageFaultTest {
   @BeforeEach
   void copyStoredData() throws IOException {
     storage = folder.resolve("storage");
-    LocalCluster.copy(template.resolve("storage"), storage);
+    Peer.copy(template.resolve("storage"), storage);
   }
 
   private static void fill(Rest server, String collection) {
     var path = "/collections/" + collection;
     server.call("PUT", path, "{'vectors': {'size': 2, 'distance': 'Dot'}}");
-    server.call(
-        "PUT",
-        path + "/points?wait=true",
-        Json.points(0, POINTS, "{'id': %1$d, 'vector': [%1$d, 1]}"::formatted));
+    server.upsert(path, Json.points(0, POINTS, "{'id': %1$d, 'vector': [%1$d, 1]}"::formatted));
   }
 
   @Test
@@ -139,14 +137,14 @@ class DamageFaultTest {
   @Tag("long")
   void metadataThatAreGoneEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
-    LocalCluster.delete(metadata);
+    Shell.delete(metadata);
 
     startFails(metadata);
   }
 
   @Test
   void aShardWhoseWalIsGoneIsSetAside() throws IOException {
-    LocalCluster.delete(storage.resolve("journal"));
+    Shell.delete(storage.resolve("journal"));
 
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
       assertThat(count(server, "kept")).contains("set aside", "removed or replaced");
@@ -170,8 +168,7 @@ class DamageFaultTest {
   private void startFails(Path culprit) throws IOException {
     var run = LauncherRun.of(folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", storage.toString()));
 
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.errors()).singleElement().asString().contains(culprit.toString());
+    run.assertError(1, culprit.toString());
   }
 
   private Path vectors(String collection) throws IOException {

@@ -1,11 +1,14 @@
 package io.sampo.launcher;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sampo.contract.SampoProcess;
 import io.sampo.harness.Program;
 import io.sampo.harness.Waits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.AbstractStringAssert;
 
 /**
  * The result of a launcher run that exits by itself.
@@ -34,8 +37,18 @@ record LauncherRun(int exitCode, String output) {
     return new LauncherRun(result.code(), result.output());
   }
 
-  /** Returns the log lines at ERROR level. */
-  List<String> errors() {
-    return output.lines().filter(line -> line.contains(" ERROR ")).toList();
+  /** Asserts the exit code, and that exactly one error is logged, which has these texts. */
+  void assertError(int code, String... texts) {
+    assertThat(exitCode).as(output).isEqualTo(code);
+    assertThat(output.lines().filter(line -> line.contains(" ERROR ")))
+        .singleElement()
+        .asString()
+        .contains(texts);
+  }
+
+  /** Asserts the exit code, and returns an assertion on the output. */
+  AbstractStringAssert<?> assertOutput(int code) {
+    assertThat(exitCode).as(output).isEqualTo(code);
+    return assertThat(output);
   }
 }

@@ -168,11 +168,7 @@ class LauncherTest {
       for (var key : List.of("HTTP_PORT", "GRPC_PORT")) {
         var run = LauncherRun.of(folder, Map.of("QDRANT__SERVICE__" + key, port));
 
-        assertThat(run.exitCode()).as(key).isEqualTo(1);
-        assertThat(run.errors())
-            .singleElement()
-            .asString()
-            .contains("service." + key.toLowerCase(Locale.ROOT), port);
+        run.assertError(1, "service." + key.toLowerCase(Locale.ROOT), port);
       }
     }
   }
@@ -185,11 +181,7 @@ class LauncherTest {
         LauncherRun.of(
             folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", sharedFolder.resolve("storage") + ""));
 
-    assertThat(second.exitCode()).isEqualTo(1);
-    assertThat(second.errors())
-        .singleElement()
-        .asString()
-        .contains("in use by another process", Long.toString(server.pid()));
+    second.assertError(1, "in use by another process", Long.toString(server.pid()));
     assertThat(server.isAlive()).isTrue();
   }
 
@@ -201,8 +193,7 @@ class LauncherTest {
 
     var run = LauncherRun.of(folder, Map.of());
 
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.output())
+    run.assertOutput(1)
         .contains(
             "config/config.yaml:2: service.max_request_size_mb is \"abc\", but must be an integer");
   }
@@ -212,15 +203,10 @@ class LauncherTest {
     var enabled = Map.of("QDRANT__CLUSTER__ENABLED", "true");
 
     var nowhere = LauncherRun.of(folder, enabled);
-    assertThat(nowhere.exitCode()).isEqualTo(101);
-    assertThat(nowhere.errors())
-        .singleElement()
-        .asString()
-        .contains("Can't initialize consensus: First peer should specify its uri.");
+    nowhere.assertError(101, "Can't initialize consensus: First peer should specify its uri.");
 
     var noUri = LauncherRun.of(folder, enabled, "--uri", "notauri");
-    assertThat(noUri.exitCode()).isEqualTo(101);
-    assertThat(noUri.errors()).singleElement().asString().contains("notauri", "http://host:6335");
+    noUri.assertError(101, "notauri", "http://host:6335");
   }
 
   @Test
@@ -232,38 +218,29 @@ class LauncherTest {
             "--uri",
             "https://127.0.0.1:6335");
 
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.output()).contains("Error: cluster.p2p.enable_tls needs", "tls.ca_cert");
+    run.assertOutput(1).contains("Error: cluster.p2p.enable_tls needs", "tls.ca_cert");
   }
 
   @Test
   void anUnknownFlagIsExitCodeTwoWithUsage() throws IOException {
     var run = LauncherRun.of(folder, Map.of(), "--nonsense");
 
-    assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.output()).contains("--nonsense", "Usage: sampo");
+    run.assertOutput(2).contains("--nonsense", "Usage: sampo");
   }
 
   @Test
   void versionAndHelpSayWhatItIsAndStop() throws IOException {
-    assertThat(LauncherRun.of(folder, Map.of(), "--version"))
-        .satisfies(run -> {
-          assertThat(run.exitCode()).isZero();
-          assertThat(run.output()).containsPattern(VERSION);
-        });
-    assertThat(LauncherRun.of(folder, Map.of(), "--help"))
-        .satisfies(run -> {
-          assertThat(run.exitCode()).isZero();
-          assertThat(run.output()).contains("--config-path", "--bootstrap");
-        });
+    LauncherRun.of(folder, Map.of(), "--version").assertOutput(0).containsPattern(VERSION);
+    LauncherRun.of(folder, Map.of(), "--help")
+        .assertOutput(0)
+        .contains("--config-path", "--bootstrap");
   }
 
   @Test
   void aCommandRunsWithoutTheJvmOptionsOfTheServer() throws IOException {
     var run = LauncherRun.of(folder, Map.of("SAMPO_JAVA_OPTS", "-XX:+NoSuchOption"), "nonsense");
 
-    assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.output()).contains("nonsense").doesNotContain("WARNING");
+    run.assertOutput(2).contains("nonsense").doesNotContain("WARNING");
   }
 
   @Test
@@ -288,8 +265,7 @@ class LauncherTest {
     Files.createSymbolicLink(link, SampoProcess.launcher().orElseThrow());
     var run = LauncherRun.of(link, folder, Map.of(), "--version");
 
-    assertThat(run.exitCode()).isZero();
-    assertThat(run.output()).containsPattern(VERSION);
+    run.assertOutput(0).containsPattern(VERSION);
   }
 
   @Test

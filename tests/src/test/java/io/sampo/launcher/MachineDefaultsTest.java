@@ -46,7 +46,7 @@ class MachineDefaultsTest {
       server.environment(machine(persian, "Pacific/Kiritimati"));
       server.start();
       server.call("PUT", collection, "{'vectors': {'size': 1, 'distance': 'Dot'}}");
-      server.call("PUT", collection + "/points?wait=true", point(1));
+      server.upsert(collection, point(1));
       var hour = DateTimeFormatter.ofPattern("yyyy-MM-dd-HH", Locale.ROOT).withZone(ZoneOffset.UTC);
       var before = hour.format(Instant.now());
       var created = server.call("POST", collection + "/snapshots", "");
@@ -54,7 +54,7 @@ class MachineDefaultsTest {
       assertThat(List.of(snapshot, created.path("creation_time").asText().replace('T', '-')))
           .allSatisfy(text -> assertThat(text).containsAnyOf(before, hour.format(Instant.now())));
       server.call("POST", "/backups", "{}");
-      server.call("PUT", collection + "/points?wait=true", point(2));
+      server.upsert(collection, point(2));
       server.kill();
 
       server.environment(machine(turkish, "America/St_Johns"));

@@ -1,8 +1,6 @@
 package io.sampo.lifetime;
 
 import io.sampo.harness.Dice;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +8,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.apache.commons.io.function.Uncheck;
 import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
 import org.jclouds.ContextBuilder;
@@ -74,16 +73,13 @@ final class Bucket implements AutoCloseable {
     if (blob == null) {
       return;
     }
-    try (var in = Objects.requireNonNull(blob.getPayload()).openStream()) {
-      var bytes = in.readAllBytes();
-      if (bytes.length == 0 || dice.oneIn(2)) {
-        store.removeBlob(NAME, name);
-      } else {
-        bytes[dice.below(bytes.length)] ^= 1;
-        store.putBlob(NAME, store.blobBuilder(name).payload(bytes).build());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    var bytes =
+        Uncheck.get(() -> Objects.requireNonNull(blob.getPayload()).openStream().readAllBytes());
+    if (bytes.length == 0 || dice.oneIn(2)) {
+      store.removeBlob(NAME, name);
+    } else {
+      bytes[dice.below(bytes.length)] ^= 1;
+      store.putBlob(NAME, store.blobBuilder(name).payload(bytes).build());
     }
   }
 

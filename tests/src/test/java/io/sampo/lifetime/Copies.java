@@ -87,8 +87,7 @@ final class Copies {
 
   private static long lastDeletion(Life life, String key) {
     var all = life.client.read(Route.DELETED.at()).result();
-    return Json.elements(all).stream()
-        .filter(one -> one.path("collection").asText().equals(life.collection))
+    return Json.where(all, "collection", life.collection)
         .filter(one -> one.path("shard_key").asText().equals(key))
         .findFirst()
         .orElseThrow(() -> new Violation("a deletion cannot be undone", all.toString()))

@@ -24,14 +24,14 @@ final class DiskSteps {
     var lostMoments = restoring.map(sites::mark);
     // A restore also stores the end of an idle range, which a crash would otherwise lose.
     restoring.forEach(one -> lostMoments.apply(one).check(one));
-    primary.link.cut();
+    primary.cutLink();
     primary.servers.peer(0).kill();
     primary.startOn(volume);
     sites.lives.forEach(one -> one.goOn(primary, earlier.apply(one)));
     for (int left = dice.below(3); left > 0; left--) {
       sites.advance();
     }
-    primary.link.heal();
+    primary.healLink();
     sites.lives.forEach(one -> sites.standbyOf(one).awaitRollback(lost.apply(one)));
     var export = sites.operator.exportAndFollow();
     sites.lives.forEach(one -> lost.apply(one).requireIn(export));
@@ -61,7 +61,7 @@ final class DiskSteps {
       if (dice.oneIn(2)) {
         sites.advance(restoring);
       }
-      sites.cloneErrors.addAll(clone.servers.loggedErrors());
+      sites.results.addErrors(clone.servers);
     }
     sites.advance();
     restoring.forEach(one -> ArchivedMoment.awaitRestorable(primary, one));

@@ -48,7 +48,7 @@ final class GrpcReads implements AutoCloseable {
     var key = GrpcClients.headers(Rest.KEY_HEADER, Tokens.KEY);
     for (int peer = 0; peer < servers.count(); peer++) {
       targets.computeIfAbsent(
-          peer, one -> new GrpcTarget("127.0.0.1", servers.peer(one).process().grpcPort(), key));
+          peer, one -> new GrpcTarget(servers.peer(one).process().grpcPort(), key));
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,26 +73,21 @@ final class Life {
       recoveredEpoch = outages.awaitCalm().epoch();
       client.note("# the servers have restarted");
       Waits.until("the replicas have recovered", shards::unrecovered);
-      awaitGreen();
+      IntStream.range(0, servers.count()).forEach(this::awaitGreen);
     }
+  }
+
+  /** Waits until a peer says that the collection has no pending work that it may do. */
+  private void awaitGreen(int peer) {
+    Waits.until(
+        "the collection is green",
+        () -> client.read(Route.INFO.at(collection).on(peer)).result(),
+        info -> Waits.unless(!info.path("status").asText().equals("yellow"), info));
   }
 
   /** Returns the epoch of outages from which the collection has last recovered. */
   int recoveredEpoch() {
     return recoveredEpoch;
-  }
-
-  /** Waits until the collection has no pending work that it may do. */
-  void awaitGreen() {
-    for (int peer = 0; peer < servers.count(); peer++) {
-      var request = Route.INFO.at(collection).on(peer);
-      Waits.until(
-          "the collection is green",
-          () -> {
-            var info = client.read(request).result();
-            return Waits.unless(!info.path("status").asText().equals("yellow"), info);
-          });
-    }
   }
 
   /** Reads from the collection once it has recovered from any outage. */

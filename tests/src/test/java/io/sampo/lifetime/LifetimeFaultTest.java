@@ -123,17 +123,13 @@ class LifetimeFaultTest {
   private Set<Route> run(Options options, List<Plan> plans) {
     try (var runner = new Runner(folder, options)) {
       runner.start();
-      var failures = runner.run(plans, _ -> {});
-      failures.forEach(failure -> System.out.println(failure.report()));
+      var results = new Results(folder);
+      runner.run(plans, failure -> failure.ifPresent(results::add));
 
-      assertThat(failures)
-          .map(failure ->
-              failure.summary() + "\n" + options.commandFor(options.kind, failure.plan().seed()))
-          .as("the servers' logs are in %s", folder)
-          .isEmpty();
-      assertThat(runner.loggedErrors()).isEmpty();
+      results.addErrors(runner.servers);
+      results.assertNone(options);
       assertThat(runner.restarts()).isPositive();
-      return runner.usedRoutes();
+      return runner.servers.usedRoutes();
     }
   }
 }

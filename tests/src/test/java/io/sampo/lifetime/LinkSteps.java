@@ -10,11 +10,11 @@ final class LinkSteps {
   static void cutLink(Sites sites, Dice dice) {
     var restoring = sites.lives.drawRestoring(dice);
     var moments = restoring.map(sites::mark);
-    sites.primary().link.cut();
+    sites.primary().cutLink();
     long cutNanos = System.nanoTime();
     sites.advance();
     sites.lives.forEach(one -> sites.standbyOf(one).checkClaim(cutNanos));
-    sites.primary().link.heal();
+    sites.primary().healLink();
     if (dice.oneIn(2)) {
       sites.advance();
     }
@@ -67,13 +67,13 @@ final class LinkSteps {
     var lives = sites.lives;
     var shared = lives.map(one -> one.life().model);
     lives.where(one -> one.dice.oneIn(5)).forEach(SiteLife::recreate);
-    sites.primary().link.cut();
+    sites.primary().cutLink();
     sites.advance();
     var lost = lives.map(one -> LostWrites.since(shared.apply(one), one.life()));
     var creating = lives.where(one -> one.dice.oneIn(5));
     var unseen = creating.map(one -> one.createOther(sites.primary()));
     sites.standby().call("POST", "/standby/promote", "");
-    sites.primary().link.heal();
+    sites.primary().healLink();
     sites.swapRoles();
     lives.forEach(one -> one.goOn(sites.primary(), shared.apply(one)));
     if (!dice.oneIn(4)) {

@@ -1,11 +1,12 @@
 package io.sampo.lifetime;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
 import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /** Finds moments that the archive can restore. */
 final class Moments {
@@ -31,24 +32,21 @@ final class Moments {
 
   /** Waits for a range that reaches beyond the moment, and returns its start. */
   private static Instant awaitRange(Life life, Instant moment) {
-    var starts = new ArrayList<Instant>();
-    Waits.until(
-        "the archive has a moment",
-        () -> {
-          var all = life.servers.archives.get(() -> life.client.read(Route.ARCHIVES.at()).result());
-          var own =
-              Json.elements(all).stream()
-                  .filter(archive -> archive.path("collection").asText().equals(life.collection))
-                  .filter(archive -> archive.path("active").asBoolean())
-                  .toList();
-          for (var range :
-              own.stream().flatMap(a -> Json.elements(a.path("ranges")).stream()).toList()) {
-            if (Instant.parse(range.path("to").asText()).isAfter(moment)) {
-              starts.add(Instant.parse(range.path("from").asText()));
-            }
-          }
-          return Waits.unless(!starts.isEmpty(), own + " lacks " + moment);
-        });
-    return Collections.min(starts);
+    return Waits.until(
+            "the archive has a moment",
+            () ->
+                ranges(life)
+                    .filter(range -> Instant.parse(range.path("to").asText()).isAfter(moment))
+                    .map(range -> Instant.parse(range.path("from").asText()))
+                    .min(Comparator.naturalOrder()),
+            start -> Waits.unless(start.isPresent(), ranges(life).toList() + " lacks " + moment))
+        .orElseThrow();
+  }
+
+  private static Stream<JsonNode> ranges(Life life) {
+    var all = life.servers.archives.get(() -> life.client.read(Route.ARCHIVES.at()).result());
+    return Json.where(all, "collection", life.collection)
+        .filter(archive -> archive.path("active").asBoolean())
+        .flatMap(archive -> archive.path("ranges").valueStream());
   }
 }

@@ -5,7 +5,7 @@ import io.sampo.harness.Json;
 import io.sampo.harness.Response;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
-import io.sampo.peers.LocalCluster;
+import io.sampo.junit.process.Shell;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ record Operator(Sites sites) {
   /** Lets the standby save what only it has, and follow all collections. Returns the folder. */
   Path exportAndFollow(String... options) {
     var folder = sites.folder.resolve("export");
-    LocalCluster.delete(folder);
+    Shell.delete(folder);
     var command = new ArrayList<>(List.of("follow", sites.primary().name));
     command.addAll(List.of("--export", folder.toString()));
     command.addAll(List.of(options));
@@ -61,9 +61,7 @@ record Operator(Sites sites) {
 
   private Response trySwitchover() {
     var response = sites.standby().post("/standby/switchover", "");
-    if (response.status() == 500) {
-      throw new Violation("a switchover got 500", response.text());
-    }
+    Violation.require(response.status() != 500, "a switchover got 500", "%s", response.text());
     return response;
   }
 

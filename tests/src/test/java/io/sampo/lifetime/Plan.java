@@ -17,39 +17,31 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
 
   /** Sequences that single draws would seldom give. Each place has one of its steps. */
   private static final List<List<List<Step>>> STORIES =
-      List.of(
-          story("BACKUP|SNAPSHOT", "SPARSE_SETTINGS|SETTINGS", "UPSERT", "RESTORE"),
-          story("BACKUP|SNAPSHOT", "CREATE_INDEX", "UPSERT|SET_PAYLOAD", "RESTORE"),
-          story(
-              "MOMENT",
-              "ADD_VECTOR|REPLACE_VECTOR|CREATE_INDEX|RESHARD",
-              "UPSERT",
-              "MOMENT",
-              "RESTORE"),
-          story("SPARSE_SETTINGS", "UPDATE_VECTORS", "DELETE_VECTORS", "REPEAT_VECTORS"),
-          story(
-              "PREPARE_MOVE",
-              "ADD_VECTOR|REPLACE_VECTOR|CREATE_INDEX",
-              "UPSERT",
-              "BATCH",
-              "MOVE_TENANT",
-              "AWAIT_SHARDS",
-              "RETRY"),
-          story("BATCH", "RESHARD", "AWAIT_SHARDS|REPLACE_VECTOR|CREATE_INDEX|BACKUP", "RETRY"),
-          story("RESHARD|MOVE_TENANT|ROLL_BACK_SHARDS|FORK", "UPSERT", "RESTORE_FROM_LISTENER"),
-          story("EXPIRY", "DELETE", "EXPIRY"),
-          story("IDLE", "SETTINGS|REPLACE_VECTOR|CREATE_INDEX|BACKUP|FORK"));
+      stories(
+          """
+          BACKUP|SNAPSHOT SPARSE_SETTINGS|SETTINGS UPSERT RESTORE
+          BACKUP|SNAPSHOT CREATE_INDEX UPSERT|SET_PAYLOAD RESTORE
+          MOMENT ADD_VECTOR|REPLACE_VECTOR|CREATE_INDEX|RESHARD UPSERT MOMENT RESTORE
+          SPARSE_SETTINGS UPDATE_VECTORS DELETE_VECTORS REPEAT_VECTORS
+          PREPARE_MOVE ADD_VECTOR|REPLACE_VECTOR|CREATE_INDEX UPSERT BATCH MOVE_TENANT AWAIT_SHARDS RETRY
+          BATCH RESHARD AWAIT_SHARDS|REPLACE_VECTOR|CREATE_INDEX|BACKUP RETRY
+          RESHARD|MOVE_TENANT|ROLL_BACK_SHARDS|FORK UPSERT RESTORE_FROM_LISTENER
+          EXPIRY DELETE EXPIRY
+          IDLE SETTINGS|REPLACE_VECTOR|CREATE_INDEX|BACKUP|FORK
+          """);
 
   /** What a planned kill falls into. These steps commit first, and change the shards afterwards. */
   private static final List<List<List<Step>>> KILLED =
-      List.of(
-          story("DROP_VECTOR|ADD_VECTOR|REPLACE_VECTOR"),
-          story("ADD_VECTOR", "UPSERT", "DROP_VECTOR"),
-          story("CREATE_INDEX", "CREATE_INDEX", "CREATE_INDEX"),
-          story("EXPIRE_WHILE_IDLE|EXPIRE_MANY_IDLE_SHARDS"),
-          story("SETTINGS|DROP_INDEX|CREATE_KEY|DROP_KEY"),
-          story("RESHARD|MOVE_TENANT|FORK|BACKUP|MOVE_REPLICA"),
-          story("BACKUP|SNAPSHOT|MOMENT", "UPSERT", "RESTORE"));
+      stories(
+          """
+          DROP_VECTOR|ADD_VECTOR|REPLACE_VECTOR
+          ADD_VECTOR UPSERT DROP_VECTOR
+          CREATE_INDEX CREATE_INDEX CREATE_INDEX
+          EXPIRE_WHILE_IDLE|EXPIRE_MANY_IDLE_SHARDS
+          SETTINGS|DROP_INDEX|CREATE_KEY|DROP_KEY
+          RESHARD|MOVE_TENANT|FORK|BACKUP|MOVE_REPLICA
+          BACKUP|SNAPSHOT|MOMENT UPSERT RESTORE
+          """);
 
   /**
    * A step with its choices.
@@ -69,6 +61,10 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
    * @param late whether that change is sent while a peer is down, instead of just before
    */
   record Kill(int skipped, boolean late) {}
+
+  private static List<List<List<Step>>> stories(String lines) {
+    return lines.lines().map(line -> story(line.split(" "))).toList();
+  }
 
   private static List<List<Step>> story(String... places) {
     return Arrays.stream(places)

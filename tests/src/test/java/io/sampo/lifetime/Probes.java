@@ -1,6 +1,7 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Json;
 import io.sampo.harness.Violation;
@@ -44,14 +45,14 @@ final class Probes {
     }
   }
 
-  private JsonNode read(Route route, Condition condition, Object... members) {
-    var body = Keys.select(key, Json.object(members));
+  private JsonNode read(Route route, Condition condition, ObjectNode members) {
+    var body = Keys.select(key, members);
     body.set("filter", Keys.confine(key, model.traits, condition.json()));
     return life.read(route.at(life.address()).body(body));
   }
 
   private void count(Condition condition) {
-    int count = read(Route.COUNT, condition, "exact", true).path("count").asInt();
+    int count = read(Route.COUNT, condition, Json.object("exact", true)).path("count").asInt();
     if (count != model.matching(key, condition).size()) {
       throw new Violation(
           "a count differs",
@@ -83,20 +84,9 @@ final class Probes {
       }
     }
     boolean exact = dice.oneIn(2) || !(shape.isSparse() || life.traits.cold());
-    var hits =
-        Json.elements(
-            read(
-                    Route.QUERY,
-                    Condition.ALL,
-                    "query",
-                    query,
-                    "using",
-                    name,
-                    "limit",
-                    Life.EVERYTHING,
-                    "params",
-                    Json.object("exact", exact))
-                .path("points"));
+    var body = Json.object("query", query, "using", name, "limit", Life.EVERYTHING);
+    body.putObject("params").put("exact", exact);
+    var hits = Json.elements(read(Route.QUERY, Condition.ALL, body).path("points"));
     Violation.requireEqual(
         "a search finds other points",
         hits.stream().map(life::placeOf).sorted().toList(),
@@ -133,7 +123,8 @@ final class Probes {
 
   private void facet(String field) {
     var actual = new TreeMap<String, Integer>();
-    for (var hit : read(Route.FACET, Condition.ALL, "key", field, "exact", true).path("hits")) {
+    for (var hit :
+        read(Route.FACET, Condition.ALL, Json.object("key", field, "exact", true)).path("hits")) {
       if (hit.path("count").asInt() > 0) {
         actual.put(hit.path("value").asText(), hit.path("count").asInt());
       }
@@ -144,7 +135,8 @@ final class Probes {
   }
 
   private void order(String field) {
-    var page = read(Route.SCROLL, Condition.ALL, "order_by", field, "limit", Life.EVERYTHING);
+    var page =
+        read(Route.SCROLL, Condition.ALL, Json.object("order_by", field, "limit", Life.EVERYTHING));
     Violation.requireEqual(
         "an ordered scroll differs",
         Json.elements(page.path("points")).stream()

@@ -53,9 +53,11 @@ final class Race {
   private final Versions versions;
   private final RaceEvents events;
   private final RaceReport report;
+  private final Results results;
   private final Queue<Reads.Card> deck = new ArrayDeque<>();
 
-  Race(RacePlan plan, Servers servers, GrpcReads grpc) {
+  Race(RacePlan plan, Servers servers, GrpcReads grpc, Results results) {
+    this.results = results;
     this.plan = plan;
     this.servers = servers;
     this.grpc = grpc;
@@ -77,7 +79,7 @@ final class Race {
       }
       servers.send(0, Route.DELETE_COLLECTION.at(collection).patient()).require(200);
     } catch (Violation violation) {
-      report.add(violation, "");
+      fail(violation, "");
     }
     return report;
   }
@@ -206,18 +208,21 @@ final class Race {
       }
     }
     violations.addAll(judge.violations());
-    violations.forEach(one ->
-        report.add(
-            one,
-            "through peer %d, %s%n%d %s"
-                .formatted(
-                    peer, read, response.status(), Version.withoutPadding(response.text()))));
+    for (var violation : violations) {
+      var text = Version.withoutPadding(response.text());
+      fail(violation, "through peer %d, %s%n%d %s".formatted(peer, read, response.status(), text));
+    }
     report.countIf(true, Tally.READS);
     report.countIf(read.overGrpc(), Tally.OVER_GRPC);
     report.countIf(response.text().length() > PAGE_BYTES, Tally.OVER_ONE_MIB);
     report.countIf(events.overlaps(epoch), Tally.DURING_EVENTS);
     report.countIf(explained, Tally.EXPLAINED_ERRORS);
     report.countIf(!violations.isEmpty(), Tally.WRONG);
+  }
+
+  private void fail(Violation violation, String exchange) {
+    var summary = "seed " + plan.seed() + ": " + violation.getMessage();
+    results.add(plan.seed(), violation.kind(), summary, summary + "\n" + exchange + "\n\n");
   }
 
   private static JsonNode result(Response response) {

@@ -32,17 +32,11 @@ class RaceFaultTest {
   private List<RacePlan.Event> run(int from, int seeds) {
     var options =
         Options.parse("reads --steps 105 --peers 3 --seed %d --seeds %d".formatted(from, seeds));
-    try (var runner = new RaceRunner(folder, options)) {
-      var reports = runner.run(System.out::println);
-
-      assertThat(reports)
-          .flatMap(RaceReport::findings)
-          .as("%s; the servers' logs are in %s", options.commandFor(options.kind, from), folder)
-          .isEmpty();
-      assertThat(runner.loggedErrors()).isEmpty();
-      assertThat(reports).anyMatch(report -> report.count(Tally.OVER_GRPC) > 0);
-      assertThat(reports).anyMatch(report -> report.count(Tally.OVER_ONE_MIB) > 0);
-      return reports.stream().map(report -> report.plan.event()).toList();
-    }
+    var results = new Results(folder);
+    var reports = RaceRunner.run(folder, options, results);
+    results.assertNone(options);
+    assertThat(reports).anyMatch(report -> report.count(Tally.OVER_GRPC) > 0);
+    assertThat(reports).anyMatch(report -> report.count(Tally.OVER_ONE_MIB) > 0);
+    return reports.stream().map(report -> report.plan.event()).toList();
   }
 }

@@ -1,14 +1,10 @@
 package io.sampo.lifetime;
 
-import io.sampo.harness.Violation;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What one {@link Race} has done and found. Thread-safe. */
+/** What one {@link Race} has done. Thread-safe. */
 final class RaceReport {
-  /** The first violation of its kind in a seed, with the request and the response. */
-  record Finding(long seed, String kind, String message, String exchange) {}
 
   /** What is counted, to show that a seed has reached the cases that it is meant for. */
   enum Tally {
@@ -22,17 +18,10 @@ final class RaceReport {
   }
 
   final RacePlan plan;
-  private final Map<String, Finding> findings = new TreeMap<>();
   private final Map<Tally, Integer> tallies = new TreeMap<>();
 
   RaceReport(RacePlan plan) {
     this.plan = plan;
-  }
-
-  synchronized void add(Violation violation, String exchange) {
-    var message = "" + violation.getMessage();
-    findings.putIfAbsent(
-        violation.kind(), new Finding(plan.seed(), violation.kind(), message, exchange));
   }
 
   synchronized void countIf(boolean happened, Tally tally) {
@@ -41,10 +30,6 @@ final class RaceReport {
 
   synchronized int count(Tally tally) {
     return tallies.getOrDefault(tally, 0);
-  }
-
-  synchronized List<Finding> findings() {
-    return List.copyOf(findings.values());
   }
 
   @Override

@@ -8,60 +8,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 
 /** Runs {@link Race}s on shared servers. One that kills a peer runs alone. */
-final class RaceRunner implements AutoCloseable {
+final class RaceRunner {
   static final String RERANKER = "mock/ranker";
 
-  private final Options options;
-  private final MockModelServer models;
-  private final Servers servers;
-  private final GrpcReads grpc;
+  private RaceRunner() {}
 
-  RaceRunner(Path folder, Options options) {
-    this.options = options;
-    models = new MockModelServer();
-    servers = new Servers(folder, options.peers(), false, options.omits("cluster"));
-    servers.set("inference.providers.mock.url", models.url());
-    servers.set("inference.providers.mock.rerank_models", "ranker");
-    grpc = new GrpcReads(servers);
-  }
-
-  /** Runs all seeds. The listener gets each report as soon as its race has ended. */
-  List<RaceReport> run(Consumer<RaceReport> listener) {
-    servers.start();
-    grpc.connect();
-    var slots = new Semaphore(options.parallel());
-    var reports = new ArrayList<CompletableFuture<RaceReport>>();
-    for (long seed : options.seeds().toArray()) {
-      var plan = RacePlan.draw(seed, options);
-      int needed = plan.event() == RacePlan.Event.KILL ? options.parallel() : 1;
-      slots.acquireUninterruptibly(needed);
-      reports.add(
-          Waits.start(() -> {
-            try {
-              var report = new Race(plan, servers, grpc).run();
+  /** Runs all seeds, and prints each report as soon as its race has ended. */
+  static List<RaceReport> run(Path folder, Options options, Results results) {
+    try (var models = new MockModelServer();
+        var servers = new Servers(folder, options.peers(), false, options.omits("cluster"));
+        var grpc = new GrpcReads(servers)) {
+      servers.set("inference.providers.mock.url", models.url());
+      servers.set("inference.providers.mock.rerank_models", "ranker");
+      servers.start();
+      grpc.connect();
+      var slots = new Semaphore(options.parallel());
+      var races = new ArrayList<CompletableFuture<RaceReport>>();
+      for (long seed : options.seeds().toArray()) {
+        var plan = RacePlan.draw(seed, options);
+        int needed = plan.event() == RacePlan.Event.KILL ? options.parallel() : 1;
+        slots.acquireUninterruptibly(needed);
+        var race = Waits.start(new Race(plan, servers, grpc, results)::run);
+        races.add(
+            race.whenComplete((report, _) -> {
               models.drainCalls();
-              listener.accept(report);
-              return report;
-            } finally {
+              System.out.println(report);
               slots.release(needed);
-            }
-          }));
-    }
-    return reports.stream().map(Waits::join).toList();
-  }
-
-  List<String> loggedErrors() {
-    return servers.loggedErrors();
-  }
-
-  @Override
-  public void close() {
-    try (models;
-        servers) {
-      grpc.close();
+            }));
+      }
+      var reports = races.stream().map(Waits::join).toList();
+      results.addErrors(servers);
+      return reports;
     }
   }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Runs plans side by side on shared servers. */
 final class Runner implements AutoCloseable {
-  private final Servers servers;
+  final Servers servers;
   private final Outages outages;
   private final int parallel;
   private final AtomicInteger lives = new AtomicInteger();
@@ -34,14 +33,6 @@ final class Runner implements AutoCloseable {
   void start() {
     servers.start();
     outages.start();
-  }
-
-  Set<Route> usedRoutes() {
-    return servers.usedRoutes();
-  }
-
-  List<String> loggedErrors() {
-    return servers.loggedErrors();
   }
 
   int restarts() {

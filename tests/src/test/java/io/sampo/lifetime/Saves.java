@@ -94,9 +94,8 @@ final class Saves {
           if (response.status() == 200 && !response.result().has("omitted_shards")) {
             return Optional.empty();
           }
-          if (!life.outages.happenedSince(epoch)) {
-            throw new Violation("a snapshot lacks a shard", response.text());
-          }
+          Violation.require(
+              life.outages.happenedSince(epoch), "a snapshot lacks a shard", "%s", response.text());
           return Optional.of(response.require(200, 503).text());
         });
   }

@@ -121,9 +121,9 @@ final class Servers implements AutoCloseable {
     return standalone ? 0 : ids.indexOf(id);
   }
 
-  /** Returns the errors in the peers' logs. No step or outage is a reason for one. */
-  List<String> loggedErrors() {
-    return cluster.logged("Z ERROR ");
+  /** Returns the lines of the peers' logs that contain a text. */
+  List<String> logged(String text) {
+    return cluster.logged(text);
   }
 
   /** Returns the routes on which a request has succeeded. */

@@ -237,8 +237,7 @@ final class Shards {
 
   private Set<Long> placement(String key) {
     var keys = life.client.read(Route.LIST_KEYS.at(life.collection)).result().path("shard_keys");
-    return keys.valueStream()
-        .filter(one -> one.path("key").asText().equals(key))
+    return Json.where(keys, "key", key)
         .flatMap(one -> one.path("placement").valueStream())
         .map(JsonNode::asLong)
         .collect(Collectors.toSet());
@@ -366,9 +365,8 @@ final class Shards {
 
   private void finishMove(String key, Layout layout) {
     if (layout.replicas().stream().noneMatch(one -> one.key().equals(key) && one.isActive())) {
-      if (!life.outages.happenedSince(movingSince)) {
-        throw new Violation("a tenant's move was aborted", layout.toString());
-      }
+      Violation.require(
+          life.outages.happenedSince(movingSince), "a tenant's move was aborted", "%s", layout);
       startMove(key);
       return;
     }

@@ -3,10 +3,12 @@ package io.sampo.lifetime;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Rest;
-import io.sampo.peers.LocalCluster;
+import io.sampo.junit.process.Shell;
+import io.sampo.peers.PartitionProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.io.function.Uncheck;
 
@@ -21,8 +23,8 @@ final class Site implements Rest, AutoCloseable {
   final String name;
   final Servers servers;
 
-  /** The way by which the other site reaches this one. */
-  final Relay link;
+  /** The other site reaches this one by its only route. */
+  private final PartitionProxy link = new PartitionProxy();
 
   final Status standbyStatus = new Status(() -> read("/standby"));
   final Status archiveStatus = new Status(() -> read("/archives/status"));
@@ -39,11 +41,25 @@ final class Site implements Rest, AutoCloseable {
     servers.set("storage.snapshots_config.archive_interval_sec", "" + ARCHIVE_INTERVAL.toSeconds());
     servers.set("storage.residency.idle_sec", "" + IDLE.toSeconds());
     outages = new Outages(servers, 1, 0); // never started: site steps restart the servers
-    link = new Relay(servers.peer(0).process().httpPort());
+    healLink();
+  }
+
+  /** Ends the other site's connections to this one, and refuses new ones. */
+  void cutLink() {
+    link.closeRoute(0, 1);
+  }
+
+  void healLink() {
+    link.openRoute(0, 1, "127.0.0.1", List.of(port()));
+  }
+
+  private int port() {
+    return servers.peer(0).process().httpPort();
   }
 
   void addRemote(Site other) {
-    servers.set("remotes." + other.name + ".urls", other.link.url());
+    var url = "http://" + other.link.host(0, 1) + ":" + other.port();
+    servers.set("remotes." + other.name + ".urls", url);
     servers.set("remotes." + other.name + ".api_key", Tokens.KEY);
   }
 
@@ -64,7 +80,7 @@ final class Site implements Rest, AutoCloseable {
 
   /** Starts the peer, which must be down, on a copy of a volume. That uses the copy up. */
   void startOn(Path copy) {
-    LocalCluster.delete(volume());
+    Shell.delete(volume());
     Uncheck.run(() -> Files.move(copy, volume()));
     servers.start();
   }

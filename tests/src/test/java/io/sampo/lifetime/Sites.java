@@ -2,7 +2,6 @@ package io.sampo.lifetime;
 
 import io.sampo.harness.Waits;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,14 +14,15 @@ final class Sites implements AutoCloseable {
   final Bucket bucket = new Bucket();
   final Operator operator = new Operator(this);
   final Lives lives;
-  final List<String> cloneErrors = new ArrayList<>();
+  final Results results;
 
   private Site primary;
   private Site standby;
   private volatile String step = "";
 
-  /** Creates sites that are not started. The listener hears of each life that fails. */
-  Sites(Path folder, List<Plan> plans, Consumer<Failure> listener) {
+  /** Creates sites that are not started. */
+  Sites(Path folder, List<Plan> plans, Results results) {
+    this.results = results;
     this.folder = folder;
     primary = new Site(folder, "east");
     standby = new Site(folder, "west");
@@ -32,7 +32,7 @@ final class Sites implements AutoCloseable {
     lives =
         new Lives(
             plans.stream().map(plan -> new SiteLife(plan, primary)).toList(),
-            (one, cause) -> listener.accept(one.fail(step, cause)));
+            (one, cause) -> results.add(one.fail(step, cause)));
   }
 
   Site primary() {

@@ -1,10 +1,7 @@
 package io.sampo.lifetime;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.sampo.harness.Options;
 import java.nio.file.Path;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -18,13 +15,11 @@ class SitesFaultTest {
 
   @Test
   void everyCopyEqualsTheModelOrSaysThatItDoesNot() {
-    var failures = new CopyOnWriteArrayList<Failure>();
     var options = Options.parse("lifetime --sites 2 --seeds 5");
+    var results = new Results(folder);
 
-    var errors = new SiteRunner(folder, options, failures::add).run();
+    SiteRunner.run(folder, options, results);
 
-    failures.forEach(failure -> System.out.println(failure.report()));
-    assertThat(failures).map(Failure::summary).as("the servers' logs are in %s", folder).isEmpty();
-    assertThat(errors).isEmpty();
+    results.assertNone(options);
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.harness.Json;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
 import java.util.List;
@@ -75,13 +76,8 @@ record StandbyCopy(Site standby, SiteLife owner) {
   }
 
   private static JsonNode find(Status.Reading status, String collection) {
-    return status
-        .result()
-        .path("collections")
-        .valueStream()
-        .filter(copy -> copy.path("name").asText().equals(collection))
-        .findFirst()
-        .orElse(MissingNode.getInstance());
+    var copies = Json.where(status.result().path("collections"), "name", collection);
+    return copies.findFirst().orElse(MissingNode.getInstance());
   }
 
   private String describe(Status.Reading status) {

@@ -1,8 +1,9 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -16,16 +17,7 @@ record Update(
   static final int UNCONDITIONAL = -1;
 
   /** The routes of single operations. Their names in lower case are those in a batch. */
-  static final List<Route> ROUTES =
-      List.of(
-          Route.UPSERT,
-          Route.DELETE,
-          Route.UPDATE_VECTORS,
-          Route.DELETE_VECTORS,
-          Route.SET_PAYLOAD,
-          Route.OVERWRITE_PAYLOAD,
-          Route.DELETE_PAYLOAD,
-          Route.CLEAR_PAYLOAD);
+  static final Set<Route> ROUTES = EnumSet.range(Route.UPSERT, Route.CLEAR_PAYLOAD);
 
   static String nameInBatch(Route route) {
     return route.name().toLowerCase(Locale.ROOT);

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the multitenancy guide against a single peer with an API key. */
+@Tag("long")
 class MultitenancyExamplesTest {
   static final String PAGE = "docs/guides/multitenancy.md";
 
   @Test
-  @Tag("long")
   void examplesWork(@TempDir Path directory) throws Exception {
     var port = Integer.toString(FreePortAllocator.next());
     var environment =

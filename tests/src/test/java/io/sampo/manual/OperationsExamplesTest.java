@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the pages for operators against real servers. */
+@Tag("long")
 class OperationsExamplesTest {
   @Test
-  @Tag("long")
   void readmeClusterSurvivesAKilledPeer(@TempDir Path directory) throws Exception {
     Files.createSymbolicLink(directory.resolve("bin"), Page.ROOT.resolve("bin"));
     try (var server = SampoProcess.start(directory)) {
@@ -21,7 +23,6 @@ class OperationsExamplesTest {
   }
 
   @Test
-  @Tag("long")
   void backupForkAndArchiveExamplesWork(@TempDir Path directory) throws Exception {
     try (var server = SampoProcess.start(directory)) {
       new ExampleRunner(directory, server)
@@ -33,28 +34,13 @@ class OperationsExamplesTest {
     }
   }
 
-  @Test
-  @Tag("long")
-  void disasterRecoveryDrillsWork(@TempDir Path directory) throws Exception {
-    new ExampleRunner(directory, FreePortAllocator.next())
-        .runShell("docs/operations/disaster-recovery.md");
+  @ParameterizedTest
+  @ValueSource(strings = {"disaster-recovery.md", "volume-snapshots.md", "listeners.md"})
+  void pagesThatStartTheirOwnServersWork(String page, @TempDir Path directory) throws Exception {
+    new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/" + page);
   }
 
   @Test
-  @Tag("long")
-  void volumeSnapshotDrillWorks(@TempDir Path directory) throws Exception {
-    new ExampleRunner(directory, FreePortAllocator.next())
-        .runShell("docs/operations/volume-snapshots.md");
-  }
-
-  @Test
-  @Tag("long")
-  void listenerExamplesWork(@TempDir Path directory) throws Exception {
-    new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/listeners.md");
-  }
-
-  @Test
-  @Tag("long")
   void clusterExamplesWork(@TempDir Path directory) throws Exception {
     try (var cluster = LocalCluster.direct(directory, 3)) {
       cluster.start();
@@ -67,7 +53,6 @@ class OperationsExamplesTest {
   }
 
   @Test
-  @Tag("long")
   void productionGuideBuildsASecuredCluster(@TempDir Path directory) throws Exception {
     Files.copy(Page.ROOT.resolve("k8s/monitoring/alerts.yaml"), directory.resolve("alerts.yaml"));
     new ExampleRunner(directory, FreePortAllocator.next())

@@ -43,21 +43,17 @@ class ReverseProxyTest {
   @Test
   void servesRestGrpcUploadsAndReadiness() throws Exception {
     try (var unready = Website.of(503, new byte[0]);
-        var server = SampoProcess.start(folder, Map.of("QDRANT__SERVICE__API_KEY", KEY))) {
-      var nginx = startNginx(server, unready.port());
-      try {
-        curl("/livez", "--retry", "30", "--retry-connrefused", "--retry-delay", "1");
-        for (int peer = 0; peer < 3; peer++) {
-          assertThat(curl("/readyz", "--head")).startsWith("HTTP/1.1 200");
-        }
-        writeLargePoints();
-        restoreFromALargeUpload();
-
-        server.kill();
-        assertThat(curl("/readyz", "--head", "--no-fail")).matches("(?s)HTTP/1.1 50[23].*");
-      } finally {
-        nginx.destroyForcibly().waitFor();
+        var server = SampoProcess.start(folder, Map.of("QDRANT__SERVICE__API_KEY", KEY));
+        var _ = startNginx(server, unready.port())) {
+      curl("/livez", "--retry", "30", "--retry-connrefused", "--retry-delay", "1");
+      for (int peer = 0; peer < 3; peer++) {
+        assertThat(curl("/readyz", "--head")).startsWith("HTTP/1.1 200");
       }
+      writeLargePoints();
+      restoreFromALargeUpload();
+
+      server.kill();
+      assertThat(curl("/readyz", "--head", "--no-fail")).matches("(?s)HTTP/1.1 50[23].*");
     }
   }
 
@@ -90,7 +86,7 @@ class ReverseProxyTest {
     assertThat(curl("/collections/b/points/count", "-d", "{}")).contains("\"count\":2");
   }
 
-  private Process startNginx(SampoProcess server, int unreadyPort) throws IOException {
+  private Program.Daemon startNginx(SampoProcess server, int unreadyPort) throws IOException {
     Program.line(
             "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=proxy -keyout sampo.key -out sampo.crt"
                 + " -addext subjectAltName=IP:127.0.0.1")
@@ -119,10 +115,8 @@ class ReverseProxyTest {
         folder.resolve("nginx.conf"),
         "daemon off; master_process off; pid nginx.pid; events {}\nhttp {\n%s%s}\n"
             .formatted(files, config));
-    return new ProcessBuilder("nginx", "-p", folder + "/", "-c", "nginx.conf", "-e", "nginx.log")
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("nginx.log").toFile()))
-        .start();
+    return Program.of("nginx", "-p", folder + "/", "-c", "nginx.conf", "-e", "nginx.log")
+        .start(folder.resolve("nginx.log"));
   }
 
   /** Sends a request through the proxy that must succeed, and returns curl's output. */

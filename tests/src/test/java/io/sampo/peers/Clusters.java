@@ -1,5 +1,6 @@
 package io.sampo.peers;
 
+import io.sampo.junit.process.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,7 +121,7 @@ public final class Clusters
       }
     }
     if (!failed) {
-      folders.forEach(LocalCluster::delete);
+      folders.forEach(Shell::delete);
     }
     opened.clear();
     folders.clear();

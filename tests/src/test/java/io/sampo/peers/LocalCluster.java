@@ -2,7 +2,6 @@ package io.sampo.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Patience;
-import io.sampo.harness.Program;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Rest;
@@ -21,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -51,16 +51,17 @@ public final class LocalCluster implements AutoCloseable {
               + "|control plane begins anew|Restarting the control plane|Main: Sampo ");
 
   private final Path folder;
-  private final Optional<PartitionProxy> network;
+  private final Optional<Links> links;
+
   private final List<Peer> peers = new CopyOnWriteArrayList<>();
   private final AtomicInteger numbers = new AtomicInteger();
   private final AtomicInteger names = new AtomicInteger();
 
-  private LocalCluster(Path folder, int size, Optional<PartitionProxy> network) {
+  private LocalCluster(Path folder, int size, Optional<Links> links) {
     this.folder = folder;
-    this.network = network;
+    this.links = links;
     for (int i = 0; i < size; i++) {
-      addFounder(i);
+      add(peers.stream().findFirst().map(Peer::uri), _ -> {});
     }
   }
 
@@ -71,11 +72,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Creates an unstarted cluster whose network can be partitioned. */
   public static LocalCluster cuttable(Path folder, int size) {
-    return new LocalCluster(folder, size, Optional.of(PartitionProxy.create()));
-  }
-
-  private void addFounder(int number) {
-    add(number == 0 ? Optional.empty() : Optional.of(peers.getFirst().uri()));
+    return new LocalCluster(folder, size, Optional.of(new Links()));
   }
 
   /** Adds an unstarted peer that will join through a running peer. */
@@ -85,59 +82,32 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Adds an unstarted peer that will join through the given bootstrap address. */
   public Peer addJoining(String bootstrap) {
-    return add(Optional.of(bootstrap));
+    return add(Optional.of(bootstrap), _ -> {});
   }
 
-  /** Adds an unstarted peer without a bootstrap address. */
-  public Peer addAlone() {
-    return add(Optional.empty());
+  /** Adds an unstarted peer without a bootstrap address. An action gives it its own address. */
+  public Peer addAlone(Consumer<Peer> place) {
+    return add(Optional.empty(), place);
   }
 
-  private Peer add(Optional<String> bootstrap) {
+  private Peer add(Optional<String> bootstrap, Consumer<Peer> place) {
     int number = numbers.getAndIncrement();
-    var peer = new Peer(number, host(number), fresh("peer-" + number), bootstrap);
-    serve(peer);
+    var own = Uncheck.get(() -> Files.createDirectories(folder.resolve("peer-" + number)));
+    var peer =
+        new Peer(
+            number, links.isPresent() ? "peer" + number + ".test" : "127.0.0.1", own, bootstrap);
+    place.accept(peer);
+    links.ifPresent(network -> network.add(peer));
     peers.add(peer);
     return peer;
-  }
-
-  private String host(int number) {
-    return network.map(cuttable -> cuttable.host(number)).orElse("127.0.0.1");
-  }
-
-  private void serve(Peer peer) {
-    network.ifPresent(cuttable -> {
-      cuttable.serve(peer.number(), peer.p2pPort());
-      cuttable.serve(peer.number(), peer.controlPort());
-    });
-  }
-
-  private Path fresh(String name) {
-    return Uncheck.get(() -> Files.createDirectories(folder.resolve(name)));
-  }
-
-  /** Assigns new ports to a stopped peer for its next start. */
-  public void move(Peer peer) {
-    peer.move();
-    serve(peer);
   }
 
   /** Deletes all data of a stopped peer. */
   public void wipe(Peer peer) {
     peer.disk()
         .ifPresentOrElse(
-            SmallDisk::erase, () -> delete(peer.process().folder().resolve("storage")));
-    delete(peer.process().folder().resolve("snapshots"));
-  }
-
-  /** Deletes a directory with all its files. */
-  public static void delete(Path folder) {
-    Shell.delete(folder);
-  }
-
-  /** Copies a directory. It keeps the holes of the WALs, which add up to gigabytes. */
-  public static void copy(Path source, Path target) {
-    Program.of("cp", "-R", source, target).succeed();
+            SmallDisk::erase, () -> Shell.delete(peer.process().folder().resolve("storage")));
+    Shell.delete(peer.process().folder().resolve("snapshots"));
   }
 
   /** Starts all peers at once, and waits until they form one cluster. */
@@ -181,7 +151,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Heals the network, and resumes or starts the peers that do not run. */
   public void revive() {
-    network.ifPresent(PartitionProxy::heal);
+    links.ifPresent(network -> network.proxy.heal());
     for (var peer : peers) {
       if (peer.isPaused()) {
         peer.resume();
@@ -207,6 +177,7 @@ public final class LocalCluster implements AutoCloseable {
   public void discard(Peer peer) {
     release(peer);
     peers.remove(peer);
+    links.ifPresent(network -> network.remove(peer));
   }
 
   /** Closes the disk first, because a peer cannot end while that is frozen. */
@@ -216,7 +187,11 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public PartitionProxy network() {
-    return network.orElseThrow(() -> new IllegalStateException("peers talk directly"));
+    return links().proxy;
+  }
+
+  public Links links() {
+    return links.orElseThrow(() -> new IllegalStateException("peers talk directly"));
   }
 
   /** Returns a collection name not yet used in this cluster. */
@@ -372,9 +347,7 @@ public final class LocalCluster implements AutoCloseable {
             .poll(
                 poll,
                 isAwaited.or(_ -> peers.stream().anyMatch(peer -> peer.process().hasCrashed())));
-    if (!isAwaited.test(last)) {
-      throw new Violation("no " + what, last + "\n" + state());
-    }
+    Violation.require(isAwaited.test(last), "no " + what, "%s\n%s", last, state());
     return last;
   }
 
@@ -416,6 +389,6 @@ public final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     peers.forEach(LocalCluster::release);
-    network.ifPresent(PartitionProxy::close);
+    links.ifPresent(network -> network.proxy.close());
   }
 }

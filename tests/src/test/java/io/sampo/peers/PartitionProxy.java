@@ -14,8 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,15 +21,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.commons.io.function.Uncheck;
 
 /**
- * A TCP proxy that injects partitions and delays between local peers. Peers bind to 127.0.0.1 and
- * each advertises its own loopback address, where the proxy listens on the same ports and forwards
- * traffic.
+ * A TCP proxy that injects partitions and delays between local peers. Each {@link Link} has a
+ * <i>route</i>: a loopback address that only its caller connects to, and whose ports the proxy
+ * forwards.
  *
- * <p>The caller is identified from the first bytes: the data plane greeting and the remoting
- * handshake both contain the sender's address as text. TLS hides those, so peers can instead use
- * <i>routes</i>, each of which has an address that only one caller connects to. A cut direction
- * stalls without closing connections: as with TCP under packet loss, the data arrives in order
- * after healing. A connection opened over a cut direction is silent until then. Thread-safe.
+ * <p>A cut direction stalls without closing connections: as with TCP under packet loss, the data
+ * arrives in order after healing. A connection opened over a cut direction is silent until then.
+ * Thread-safe.
  */
 public final class PartitionProxy implements AutoCloseable {
   private static final int BACKLOG = 64;
@@ -39,7 +35,8 @@ public final class PartitionProxy implements AutoCloseable {
   /** Keeps address octets away from the reserved values 0 and 255. */
   private static final int PEERS_PER_OCTET = 250;
 
-  private final String prefix;
+  private final String prefix =
+      "127." + ThreadLocalRandom.current().nextInt(1, PEERS_PER_OCTET) + ".";
   private final Set<Link> cuts = new HashSet<>();
   private final Map<Link, Duration> delays = new HashMap<>();
   private final Set<Integer> peers = new HashSet<>();
@@ -47,17 +44,13 @@ public final class PartitionProxy implements AutoCloseable {
   private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
   private boolean closed;
 
-  /** A port of the proxy. {@code from} is the caller if the port belongs to a route. */
-  private record Listener(OptionalInt from, int to, ServerSocket socket, Thread acceptor) {
+  /** A port of a route. */
+  private record Listener(Link link, ServerSocket socket, Thread acceptor) {
     /** Waits for the acceptor too, which holds the port until it has woken. */
     void close() {
       Uncheck.run(socket::close);
       Waits.await(acceptor::join);
     }
-  }
-
-  private PartitionProxy(String prefix) {
-    this.prefix = prefix;
   }
 
   /** Returns whether this machine has a whole loopback network rather than a single address. */
@@ -70,68 +63,40 @@ public final class PartitionProxy implements AutoCloseable {
     }
   }
 
-  /** Creates a network on a random loopback prefix, with no peers and no partitions. */
-  public static PartitionProxy create() {
-    var random = ThreadLocalRandom.current();
-    return new PartitionProxy("127." + random.nextInt(1, PEERS_PER_OCTET) + ".");
-  }
-
-  /** Returns the address that a peer advertises. */
-  public String host(int peer) {
-    return prefix + peer / PEERS_PER_OCTET + "." + (peer % PEERS_PER_OCTET + 1);
-  }
-
-  /** Returns the address of the route from one peer to another. Both must be below 250. */
+  /** Returns the address of the route from one peer to another. */
   public String host(int from, int to) {
-    return prefix + (from + 1) + "." + (to + 1);
-  }
-
-  /** Starts forwarding connections to a peer's port. */
-  public void serve(int peer, int port) {
-    change(() -> peers.add(peer));
-    listen(
-        OptionalInt.empty(),
-        peer,
-        host(peer),
-        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
+    return prefix + (from % PEERS_PER_OCTET + 1) + "." + (to % PEERS_PER_OCTET + 1);
   }
 
   /** Starts forwarding the ports of a route to the same ports of {@code target}. */
   public void openRoute(int from, int to, String target, List<Integer> ports) {
+    change(() -> peers.addAll(List.of(from, to)));
     for (int port : ports) {
-      listen(OptionalInt.of(from), to, host(from, to), new InetSocketAddress(target, port));
+      Uncheck.run(() -> listen(new Link(from, to), new InetSocketAddress(target, port)));
     }
+  }
+
+  private void listen(Link link, InetSocketAddress target) throws IOException {
+    var address = InetAddress.ofLiteral(host(link.from(), link.to()));
+    var socket = new ServerSocket(target.getPort(), BACKLOG, address);
+    var acceptor = Thread.ofVirtual().start(() -> accept(socket, link, target));
+    listeners.add(new Listener(link, socket, acceptor));
   }
 
   /** Ends the connections of a route, and refuses new ones. */
   public void closeRoute(int from, int to) {
-    for (var listener : listeners) {
-      if (listener.from().equals(OptionalInt.of(from)) && listener.to() == to) {
-        listener.close();
-      }
-    }
+    listeners.stream()
+        .filter(one -> one.link().equals(new Link(from, to)))
+        .forEach(Listener::close);
     listeners.removeIf(listener -> listener.socket().isClosed());
-    connections.stream()
-        .filter(connection -> connection.link(true).equals(Optional.of(new Link(from, to))))
-        .forEach(ProxiedConnection::close);
+    closeConnections(from, to);
   }
 
-  private void listen(OptionalInt from, int to, String host, InetSocketAddress target) {
-    try {
-      var socket = new ServerSocket();
-      socket.bind(new InetSocketAddress(host, target.getPort()), BACKLOG);
-      var acceptor = Thread.ofVirtual().start(() -> accept(socket, from, to, target));
-      listeners.add(new Listener(from, to, socket, acceptor));
-    } catch (IOException e) {
-      throw new UncheckedIOException("port " + target.getPort() + " of " + host, e);
-    }
-  }
-
-  private void accept(ServerSocket listener, OptionalInt from, int to, InetSocketAddress target) {
+  private void accept(ServerSocket listener, Link link, InetSocketAddress target) {
     try {
       while (true) {
         var caller = listener.accept();
-        Thread.ofVirtual().start(() -> connect(listener, caller, from, to, target));
+        Thread.ofVirtual().start(() -> connect(listener, caller, link, target));
       }
     } catch (SocketException _) {
       // The listener was closed.
@@ -140,17 +105,10 @@ public final class PartitionProxy implements AutoCloseable {
     }
   }
 
-  private void connect(
-      ServerSocket listener, Socket caller, OptionalInt from, int to, InetSocketAddress target) {
+  private void connect(ServerSocket listener, Socket caller, Link link, InetSocketAddress target) {
     try {
-      var called = new Socket();
-      try {
-        called.connect(target);
-      } catch (IOException e) {
-        called.close();
-        throw e;
-      }
-      var connection = new ProxiedConnection(this, from, to, caller, called);
+      var called = new Socket(target.getAddress(), target.getPort());
+      var connection = new ProxiedConnection(this, link, caller, called);
       connections.add(connection);
       if (listener.isClosed()) {
         connection.close();
@@ -168,7 +126,7 @@ public final class PartitionProxy implements AutoCloseable {
   }
 
   /** Returns the peers that can connect to this peer: all but itself. */
-  synchronized Collection<Integer> callersOf(int peer) {
+  private synchronized Collection<Integer> callersOf(int peer) {
     return peers.stream().filter(other -> other != peer).toList();
   }
 
@@ -217,6 +175,13 @@ public final class PartitionProxy implements AutoCloseable {
     connections.forEach(ProxiedConnection::close);
   }
 
+  /** Ends the connections that one peer has opened to another. */
+  public void closeConnections(int from, int to) {
+    connections.stream()
+        .filter(connection -> connection.link.equals(new Link(from, to)))
+        .forEach(ProxiedConnection::close);
+  }
+
   /** Removes all cuts and delays, and delivers the traffic that was held back. */
   public void heal() {
     change(() -> {
@@ -230,38 +195,15 @@ public final class PartitionProxy implements AutoCloseable {
     notifyAll();
   }
 
-  synchronized Duration delayOf(Optional<Link> link) {
-    return link.map(delays::get).orElse(Duration.ZERO);
+  synchronized Duration delayOf(Link link) {
+    return delays.getOrDefault(link, Duration.ZERO);
   }
 
-  /**
-   * Waits until a connection's direction is not cut.
-   *
-   * @param forward whether the bytes flow toward the called peer
-   */
-  synchronized void awaitOpen(ProxiedConnection connection, boolean forward)
-      throws InterruptedException {
-    while (!closed && isCut(connection, forward)) {
+  /** Waits until a direction is not cut. */
+  synchronized void awaitOpen(Link link) throws InterruptedException {
+    while (!closed && cuts.contains(link)) {
       wait();
     }
-  }
-
-  /**
-   * Returns whether the direction is cut. A connection from an unidentified caller counts as cut if
-   * any peer is cut off from the called peer.
-   */
-  private boolean isCut(ProxiedConnection connection, boolean forward) {
-    var known = connection.link(forward);
-    int called = connection.called();
-    return known
-        .map(cuts::contains)
-        .orElseGet(
-            () -> cuts.stream().anyMatch(cut -> (forward ? cut.to() : cut.from()) == called));
-  }
-
-  /** Wakes the waiting connections after a caller has been identified. */
-  void identified() {
-    change(() -> {});
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,11 +30,11 @@ class PartitionProxyTest {
   @BeforeEach
   void open() throws IOException {
     Clusters.requireLoopbackNetwork();
-    network = PartitionProxy.create();
+    network = new PartitionProxy();
     server = new ServerSocket(FreePortAllocator.next(), 8, InetAddress.ofLiteral("127.0.0.1"));
-    network.serve(CALLED, server.getLocalPort());
-    network.serve(0, FreePortAllocator.next());
-    network.serve(2, FreePortAllocator.next());
+    for (int caller : List.of(0, 2)) {
+      network.openRoute(caller, CALLED, "127.0.0.1", List.of(server.getLocalPort()));
+    }
   }
 
   @AfterEach
@@ -98,26 +99,11 @@ class PartitionProxyTest {
   @Test
   void aConnectionMadeOverACutDirectionIsSilentUntilHealing() throws IOException {
     network.isolateIn(CALLED);
-    try (var caller = new Socket(network.host(CALLED), server.getLocalPort());
-        var target = server.accept()) {
-      send(caller, hello(0));
-
-      isSilent(target);
+    try (var pair = call(0)) {
+      send(pair.caller, "early");
+      isSilent(pair.target);
       network.heal();
-      arrives(target, hello(0));
-    }
-  }
-
-  @Test
-  void anUnidentifiedCallerPassesOnlyWithoutPartitions() throws IOException {
-    try (var caller = new Socket(network.host(CALLED), server.getLocalPort());
-        var target = server.accept()) {
-      send(caller, "who knows");
-      arrives(target, "who knows");
-
-      network.cut(2, CALLED);
-      send(caller, "who knows");
-      isSilent(target);
+      arrives(pair.target, "early");
     }
   }
 
@@ -150,7 +136,7 @@ class PartitionProxyTest {
   @Test
   void aPeerThatIsDownEndsTheConnection() throws IOException {
     server.close();
-    try (var caller = new Socket(network.host(CALLED), server.getLocalPort())) {
+    try (var caller = new Socket(network.host(0, CALLED), server.getLocalPort())) {
       caller.setSoTimeout(ARRIVAL_MILLIS);
       assertThatThrownBy(
               () -> {
@@ -163,17 +149,6 @@ class PartitionProxyTest {
     }
   }
 
-  @Test
-  void anAddressIsNotTakenForAnotherThatBeginsLikeIt() throws IOException {
-    network.serve(9, FreePortAllocator.next()); // its address is peer 0's with a trailing zero
-    try (var pair = call(9)) {
-      network.isolateOut(0);
-      send(pair.caller, "not cut");
-
-      arrives(pair.target, "not cut");
-    }
-  }
-
   private record Pair(Socket caller, Socket target) implements AutoCloseable {
     @Override
     public void close() throws IOException {
@@ -182,18 +157,9 @@ class PartitionProxyTest {
     }
   }
 
-  /** Opens a connection and identifies its caller as the given peer. */
+  /** Opens a connection from a peer. */
   private Pair call(int peer) throws IOException {
-    var caller = new Socket(network.host(CALLED), server.getLocalPort());
-    var target = server.accept();
-    send(caller, hello(peer));
-    arrives(target, hello(peer));
-    return new Pair(caller, target);
-  }
-
-  /** Returns a handshake, which also contains the called peer's address. */
-  private String hello(int peer) {
-    return "AKKA\1\n" + network.host(CALLED) + ":25520 \"" + network.host(peer) + ":25520";
+    return new Pair(new Socket(network.host(peer, CALLED), server.getLocalPort()), server.accept());
   }
 
   private static void send(Socket socket, String text) throws IOException {

@@ -10,7 +10,9 @@ import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Rest;
 import io.sampo.harness.Waits;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * One server process of a test cluster, which keeps its ports, files and address across restarts.
@@ -37,6 +40,7 @@ public final class Peer implements Rest, AutoCloseable {
   private final SampoProcess process;
   private final Optional<String> bootstrap;
   private String host;
+  private String address = "127.0.0.1";
   private int p2pPort;
   private int controlPort;
   private final Map<String, String> settings = new TreeMap<>();
@@ -65,6 +69,20 @@ public final class Peer implements Rest, AutoCloseable {
     return scheme + "://" + host + ":" + p2pPort;
   }
 
+  public String host() {
+    return host;
+  }
+
+  public String address() {
+    return address;
+  }
+
+  /** Sets the IP address on which it listens for other peers from its next start. */
+  public void listenOn(String next) {
+    address = next;
+    set("cluster.p2p.host", next);
+  }
+
   public int p2pPort() {
     return p2pPort;
   }
@@ -74,7 +92,7 @@ public final class Peer implements Rest, AutoCloseable {
   }
 
   /** Picks new peer-to-peer ports for the next start. */
-  void move() {
+  public void move() {
     p2pPort = FreePortAllocator.next();
     controlPort = FreePortAllocator.next();
   }
@@ -242,10 +260,22 @@ public final class Peer implements Rest, AutoCloseable {
   public void copyWhilePaused(Path source, Path target) {
     pause();
     try {
-      LocalCluster.copy(source, target);
+      copy(source, target);
     } finally {
       resume();
     }
+  }
+
+  /** Replaces a file that a running peer reads, at one instant. */
+  static void replace(Path file, CharSequence text) {
+    var next = file.resolveSibling(file.getFileName() + ".next");
+    Uncheck.run(
+        () -> Files.move(Files.writeString(next, text), file, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  /** Copies a directory. It keeps the holes of the WALs, which add up to gigabytes. */
+  public static void copy(Path source, Path target) {
+    Program.of("cp", "-R", source, target).succeed();
   }
 
   /** Returns whether the peer's log contains the text. */

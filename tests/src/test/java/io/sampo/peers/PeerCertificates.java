@@ -1,12 +1,10 @@
 package io.sampo.peers;
 
 import io.sampo.harness.Program;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The certificates for TLS between the peers of a test, made with {@code openssl}. All have one
@@ -45,14 +43,12 @@ public record PeerCertificates(Path folder) {
 
   /** Creates a folder with a certificate of each kind. */
   public static PeerCertificates create(Path folder) {
-    try {
+    Uncheck.run(() -> {
       Files.createDirectory(folder);
       Files.writeString(folder.resolve("ca.cnf"), CONFIG);
       Files.writeString(folder.resolve("index.txt"), "");
       Files.writeString(folder.resolve("serial.txt"), "01\n");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    });
     var certificates = new PeerCertificates(folder);
     certificates.createAuthority("trusted");
     certificates.createAuthority("other");
@@ -104,12 +100,7 @@ public record PeerCertificates(Path folder) {
 
   /** Replaces the peer's certificate for new connections. */
   public void replace(Peer peer, Kind kind) {
-    try {
-      var next = Files.copy(folder.resolve(kind + ".crt"), folder.resolve("next.crt"));
-      Files.move(next, fileOf(peer), StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Peer.replace(fileOf(peer), Uncheck.get(() -> Files.readString(folder.resolve(kind + ".crt"))));
   }
 
   private Path fileOf(Peer peer) {

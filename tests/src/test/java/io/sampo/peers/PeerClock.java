@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The wall clock of one peer, which libfaketime shifts while the peer runs. The monotonic clock is
@@ -46,13 +46,7 @@ public final class PeerClock {
 
   /** Sets how far the clock is ahead of the real time. It takes effect within two seconds. */
   public void setOffset(Duration offset) {
-    try {
-      var next = offsetFile.resolveSibling("clock-offset.new");
-      Files.writeString(next, String.format(Locale.ROOT, "%+.3f%n", offset.toMillis() / 1e3));
-      Files.move(next, offsetFile, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Peer.replace(offsetFile, String.format(Locale.ROOT, "%+.3f%n", offset.toMillis() / 1e3));
   }
 
   Map<String, String> environment() {
@@ -75,13 +69,7 @@ public final class PeerClock {
 
   /** Deletes the files that the library leaves behind when its process is killed. */
   void detach() {
-    try {
-      for (var file : sharedMemory) {
-        Files.deleteIfExists(file);
-      }
-      sharedMemory = List.of();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    sharedMemory.forEach(file -> Uncheck.run(() -> Files.deleteIfExists(file)));
+    sharedMemory = List.of();
   }
 }

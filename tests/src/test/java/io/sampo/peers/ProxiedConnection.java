@@ -2,10 +2,7 @@ package io.sampo.peers;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -23,30 +20,22 @@ final class ProxiedConnection {
    */
   private static final int CHUNKS = 48;
 
-  /**
-   * Length of the prefix searched for the caller's address; the handshake is in the first frame.
-   */
-  private static final int LOOKED_THROUGH_BYTES = 8 * 1024;
-
   private static final int DIRECTIONS = 2;
 
   /** Received bytes and their delivery time. An empty array marks the end of the stream. */
   private record Chunk(byte[] bytes, long dueNanos) {}
 
   private final PartitionProxy network;
-  private final int called;
+
+  final Link link;
+
   private final Socket caller;
   private final Socket target;
   private final AtomicInteger ended = new AtomicInteger();
-  private volatile OptionalInt from;
-  private byte[] first = {};
 
-  /** {@code from} is empty if the caller must be identified. */
-  ProxiedConnection(
-      PartitionProxy network, OptionalInt from, int called, Socket caller, Socket target) {
-    this.from = from;
+  ProxiedConnection(PartitionProxy network, Link link, Socket caller, Socket target) {
     this.network = network;
-    this.called = called;
+    this.link = link;
     this.caller = caller;
     this.target = target;
   }
@@ -54,63 +43,44 @@ final class ProxiedConnection {
   void start() throws IOException {
     caller.setTcpNoDelay(true);
     target.setTcpNoDelay(true);
-    direction(caller, target, true);
-    direction(target, caller, false);
+    direction(caller, target, link);
+    direction(target, caller, link.back());
   }
 
-  /** Returns the index of the called peer. */
-  int called() {
-    return called;
-  }
-
-  /** Returns the link that this direction uses, or empty until the caller is identified. */
-  Optional<Link> link(boolean forward) {
-    var known = from;
-    if (known.isEmpty()) {
-      return Optional.empty();
-    }
-    var link = new Link(known.getAsInt(), called);
-    return Optional.of(forward ? link : link.back());
-  }
-
-  private void direction(Socket in, Socket out, boolean forward) {
+  private void direction(Socket in, Socket out, Link way) {
     var queue = new ArrayBlockingQueue<Chunk>(CHUNKS);
-    Thread.ofVirtual().start(() -> read(in, queue, forward));
-    Thread.ofVirtual().start(() -> write(queue, out, forward));
+    Thread.ofVirtual().start(() -> read(in, queue, way));
+    Thread.ofVirtual().start(() -> write(queue, out, way));
   }
 
-  private void read(Socket in, BlockingQueue<Chunk> queue, boolean forward) {
+  private void read(Socket in, BlockingQueue<Chunk> queue, Link way) {
     try {
       try {
         var buffer = new byte[CHUNK_BYTES];
         var stream = in.getInputStream();
         for (int length = stream.read(buffer); length > 0; length = stream.read(buffer)) {
-          var bytes = Arrays.copyOf(buffer, length);
-          if (forward && from.isEmpty()) {
-            identify(bytes);
-          }
-          queue.put(new Chunk(bytes, due(forward)));
+          queue.put(chunk(Arrays.copyOf(buffer, length), way));
         }
       } catch (IOException _) {
         // Treat a reset as end of stream, delivered after the preceding data.
       }
-      queue.put(new Chunk(new byte[0], due(forward)));
+      queue.put(chunk(new byte[0], way));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private long due(boolean forward) {
-    return System.nanoTime() + network.delayOf(link(forward)).toNanos();
+  private Chunk chunk(byte[] bytes, Link way) {
+    return new Chunk(bytes, System.nanoTime() + network.delayOf(way).toNanos());
   }
 
-  private void write(BlockingQueue<Chunk> queue, Socket out, boolean forward) {
+  private void write(BlockingQueue<Chunk> queue, Socket out, Link way) {
     try {
       var stream = out.getOutputStream();
       while (true) {
         var chunk = queue.take();
         TimeUnit.NANOSECONDS.sleep(chunk.dueNanos() - System.nanoTime());
-        network.awaitOpen(this, forward);
+        network.awaitOpen(way);
         if (chunk.bytes().length == 0) {
           out.shutdownOutput();
           break;
@@ -125,40 +95,6 @@ final class ProxiedConnection {
     if (ended.incrementAndGet() == DIRECTIONS) {
       close();
     }
-  }
-
-  /** Identifies the caller from its first bytes. Called only by the forward reader thread. */
-  private void identify(byte[] bytes) {
-    if (first.length >= LOOKED_THROUGH_BYTES) {
-      return;
-    }
-    int known = first.length;
-    first = Arrays.copyOf(first, known + bytes.length);
-    System.arraycopy(bytes, 0, first, known, bytes.length);
-    var text = new String(first, StandardCharsets.ISO_8859_1);
-    int earliest = Integer.MAX_VALUE;
-    for (int peer : network.callersOf(called)) {
-      int at = indexOf(text, network.host(peer));
-      if (at >= 0 && at < earliest) {
-        earliest = at;
-        from = OptionalInt.of(peer);
-      }
-    }
-    if (from.isPresent()) {
-      first = new byte[0];
-      network.identified();
-    }
-  }
-
-  /** Finds an address as a whole token: 127.0.5.1 does not match 127.0.5.12. */
-  private static int indexOf(String text, String host) {
-    for (int at = text.indexOf(host); at >= 0; at = text.indexOf(host, at + 1)) {
-      int end = at + host.length();
-      if (end < text.length() && !Character.isDigit(text.charAt(end))) {
-        return at;
-      }
-    }
-    return -1;
   }
 
   void close() {

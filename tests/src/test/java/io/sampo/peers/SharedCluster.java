@@ -1,5 +1,6 @@
 package io.sampo.peers;
 
+import io.sampo.junit.process.Shell;
 import java.nio.file.Path;
 
 /**
@@ -37,6 +38,6 @@ record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable
   @Override
   public void close() {
     cluster.close();
-    LocalCluster.delete(folder);
+    Shell.delete(folder);
   }
 }

@@ -29,8 +29,11 @@ public record SlowSync(Path library) {
   /** Compiles the library in a folder, with {@code cc}. */
   public static SlowSync build(Path folder, Duration delay) {
     Uncheck.run(() -> Files.writeString(folder.resolve("slow-sync.c"), SOURCE));
-    var command = "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c";
-    Program.line(command.formatted(delay.toMillis())).in(folder).succeed();
+    Program.line(
+            "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c"
+                .formatted(delay.toMillis()))
+        .in(folder)
+        .succeed();
     return new SlowSync(folder.resolve("slow-sync.so").toAbsolutePath());
   }
 

@@ -2,13 +2,10 @@ package io.sampo.truth;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +36,10 @@ public record DataSet(
     var set =
         new DataSet(
             Float16Matrix.read(folder.resolve("vectors.f16.npy")),
-            lines(folder.resolve("payloads.jsonl.gz")),
+            unzip(folder.resolve("payloads.jsonl.gz")).lines().toList(),
             Float16Matrix.read(folder.resolve("queries.f16.npy")),
             filters,
-            Files.exists(truth) ? Optional.of(json(truth)) : Optional.empty());
+            Files.exists(truth) ? Optional.of(Json.parse(unzip(truth))) : Optional.empty());
     if (set.payloads.size() != set.vectors.rows()) {
       throw new IOException(folder + " has not as many payloads as vectors");
     }
@@ -58,18 +55,9 @@ public record DataSet(
     return Json.parse(payloads.get(id));
   }
 
-  private static List<String> lines(Path file) throws IOException {
-    try (var in =
-        new BufferedReader(
-            new InputStreamReader(
-                new GZIPInputStream(Files.newInputStream(file)), StandardCharsets.UTF_8))) {
-      return new ArrayList<>(in.lines().toList());
-    }
-  }
-
-  private static JsonNode json(Path file) throws IOException {
+  private static String unzip(Path file) throws IOException {
     try (var in = new GZIPInputStream(Files.newInputStream(file))) {
-      return Json.MAPPER.readTree(in);
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 }

@@ -8,6 +8,7 @@ import static io.qdrant.client.ConditionFactory.range;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.qdrant.client.grpc.Common;
+import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,17 +21,8 @@ public final class Filters {
 
   /** Returns whether a payload matches the filter. */
   static boolean matches(JsonNode filter, JsonNode payload) {
-    for (var condition : filter.path("must")) {
-      if (!holds(condition, payload)) {
-        return false;
-      }
-    }
-    for (var condition : filter.path("must_not")) {
-      if (holds(condition, payload)) {
-        return false;
-      }
-    }
-    return true;
+    return filter.path("must").valueStream().allMatch(condition -> holds(condition, payload))
+        && filter.path("must_not").valueStream().noneMatch(condition -> holds(condition, payload));
   }
 
   private static boolean holds(JsonNode condition, JsonNode payload) {
@@ -39,12 +31,8 @@ public final class Filters {
       return value.isMissingNode() || value.isNull() || (value.isArray() && value.isEmpty());
     }
     var value = payload.path(condition.path("key").textValue());
-    for (var one : value.isArray() ? value : List.of(value)) {
-      if (holdsFor(condition, one)) {
-        return true;
-      }
-    }
-    return false;
+    var values = value.isArray() ? Json.elements(value) : List.of(value);
+    return values.stream().anyMatch(one -> holdsFor(condition, one));
   }
 
   private static boolean holdsFor(JsonNode condition, JsonNode value) {
@@ -53,12 +41,7 @@ public final class Filters {
       return value.equals(match.get("value"));
     }
     if (match.has("any")) {
-      for (var one : match.get("any")) {
-        if (value.equals(one)) {
-          return true;
-        }
-      }
-      return false;
+      return match.get("any").valueStream().anyMatch(value::equals);
     }
     var range = condition.path("range");
     if (range.has("gte")) {

@@ -33,26 +33,24 @@ public final class GroundTruthQueries {
 
   private List<GroundTruthQuery> known(JsonNode truth) {
     var requests = new ArrayList<GroundTruthQuery>();
-    truth
-        .properties()
-        .forEach(named -> {
-          var parts = named.getKey().split("\\.", 2);
-          var metric = Metric.valueOf(parts[0].toUpperCase(Locale.ROOT));
-          var scores = named.getValue().get("scores");
-          for (var query = 0; query < Math.min(perGroup, scores.size()); query++) {
-            var filter =
-                parts.length == 1
-                    ? Optional.<JsonNode>empty()
-                    : Optional.of(filter(parts[1], truth.at("/cosine/ids"), query));
-            requests.add(
-                new GroundTruthQuery(
-                    named.getKey(),
-                    metric,
-                    data.queries().row(query),
-                    filter,
-                    numbers(scores.get(query))));
-          }
-        });
+    for (var named : truth.properties()) {
+      var parts = named.getKey().split("\\.", 2);
+      var metric = Metric.valueOf(parts[0].toUpperCase(Locale.ROOT));
+      var scores = named.getValue().get("scores");
+      for (var query = 0; query < Math.min(perGroup, scores.size()); query++) {
+        var filter =
+            parts.length == 1
+                ? Optional.<JsonNode>empty()
+                : Optional.of(filter(parts[1], truth.at("/cosine/ids"), query));
+        requests.add(
+            new GroundTruthQuery(
+                named.getKey(),
+                metric,
+                data.queries().row(query),
+                filter,
+                numbers(scores.get(query))));
+      }
+    }
     return requests;
   }
 
@@ -72,13 +70,11 @@ public final class GroundTruthQueries {
   }
 
   private static double[] numbers(JsonNode scores) {
-    var numbers = new ArrayList<Double>();
-    for (var score : scores) {
-      if (!score.isNull()) {
-        numbers.add(score.doubleValue());
-      }
-    }
-    return numbers.stream().mapToDouble(Double::doubleValue).toArray();
+    return scores
+        .valueStream()
+        .filter(JsonNode::isNumber)
+        .mapToDouble(JsonNode::asDouble)
+        .toArray();
   }
 
   private List<GroundTruthQuery> computed() {

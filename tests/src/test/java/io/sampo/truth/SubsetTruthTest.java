@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,9 @@ class SubsetTruthTest {
     try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION);
         var grpc = new GrpcProtocolClient(server.grpcPort())) {
       check.load(grpc);
-      expectTruth(check, grpc);
+      assertThat(check.ask(grpc))
+          .hasSizeGreaterThan(10)
+          .allSatisfy(line -> assertThat(line.wrong()).isEmpty());
     }
   }
 
@@ -37,27 +38,6 @@ class SubsetTruthTest {
   void exactSearchFindsWhatBruteForceFindsAlsoAfterAKill() throws IOException {
     var data = DataSet.read(DATA);
     var check = new GroundTruthCheck(data, new GroundTruthQueries(data, 20).all(), BATCH);
-    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION)) {
-      try (var grpc = new GrpcProtocolClient(server.grpcPort());
-          var rest = new RestProtocolClient(server.url())) {
-        for (var door : List.of(grpc, rest)) {
-          check.load(door);
-          expectTruth(check, door);
-        }
-      }
-      server.kill();
-      server.start();
-      try (var grpc = new GrpcProtocolClient(server.grpcPort());
-          var rest = new RestProtocolClient(server.url())) {
-        expectTruth(check, grpc);
-        expectTruth(check, rest);
-      }
-    }
-  }
-
-  private static void expectTruth(GroundTruthCheck check, ProtocolClient door) throws IOException {
-    var lines = check.ask(door);
-    assertThat(lines).hasSizeGreaterThan(10);
-    assertThat(lines).as(door.name()).allSatisfy(line -> assertThat(line.wrong()).isEmpty());
+    assertThat(TruthProgram.run(check, data.size(), folder)).as("wrong answers").isZero();
   }
 }

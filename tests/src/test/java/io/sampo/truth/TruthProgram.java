@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.io.function.Uncheck;
 import picocli.CommandLine;
@@ -48,10 +47,11 @@ public final class TruthProgram {
     System.exit(wrong == 0 ? 0 : 1);
   }
 
-  private static int run(GroundTruthCheck check, int size, Path folder) {
+  /** Returns the number of wrong answers. */
+  static int run(GroundTruthCheck check, int size, Path folder) {
     System.out.println("server in " + folder);
     var wrong = 0;
-    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
+    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION)) {
       try (var grpc = new GrpcProtocolClient(server.grpcPort());
           var rest = new RestProtocolClient(server.url())) {
         for (var door : List.of(grpc, rest)) {
@@ -61,8 +61,8 @@ public final class TruthProgram {
               "loaded %,d points twice over %s in %.1f s%n",
               size, door.name(), (System.nanoTime() - start) / 1e9);
         }
-        wrong += report("fresh", check, List.of(grpc, rest));
       }
+      wrong += report("fresh", check, server);
       server.kill();
       server.start();
       wrong += report("after kill -9", check, server);
@@ -80,22 +80,20 @@ public final class TruthProgram {
   private static int report(String when, GroundTruthCheck check, SampoProcess server) {
     try (var grpc = new GrpcProtocolClient(server.grpcPort());
         var rest = new RestProtocolClient(server.url())) {
-      return report(when, check, List.of(grpc, rest));
+      return report(when, check, grpc) + report(when, check, rest);
     }
   }
 
-  private static int report(String when, GroundTruthCheck check, List<ProtocolClient> doors) {
+  private static int report(String when, GroundTruthCheck check, ProtocolClient door) {
     var wrong = 0;
-    for (var door : doors) {
-      System.out.printf("%n%s, %s%n", when, door.name());
-      System.out.printf("  %-32s %7s %10s %7s%n", "questions", "asked", "worst", "wrong");
-      for (var line : check.ask(door)) {
-        System.out.printf(
-            "  %-32s %,7d %10.1e %7d%n",
-            line.group(), line.asked(), line.worst(), line.wrong().size());
-        line.wrong().stream().limit(SHOWN).forEach(text -> System.out.println("    " + text));
-        wrong += line.wrong().size();
-      }
+    System.out.printf("%n%s, %s%n", when, door.name());
+    System.out.printf("  %-32s %7s %10s %7s%n", "questions", "asked", "worst", "wrong");
+    for (var line : check.ask(door)) {
+      System.out.printf(
+          "  %-32s %,7d %10.1e %7d%n",
+          line.group(), line.asked(), line.worst(), line.wrong().size());
+      line.wrong().stream().limit(SHOWN).forEach(text -> System.out.println("    " + text));
+      wrong += line.wrong().size();
     }
     return wrong;
   }

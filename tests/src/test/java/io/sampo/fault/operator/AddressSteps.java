@@ -17,9 +17,9 @@ final class AddressSteps {
     var other = scene.anyOther(taker);
     scene.stop(taker);
     scene.stop(other);
-    var taken = other.address();
-    other.listenOn(scene.dice().oneIn(2) ? taker.address() : deployment.newAddress());
-    taker.listenOn(taken);
+    var taken = other.peer.address();
+    other.peer.listenOn(scene.dice().oneIn(2) ? taker.peer.address() : deployment.newAddress());
+    taker.peer.listenOn(taken);
     // Until its name is right, no peer can reach the taker.
     scene.clients().update(PointLedger::beginPartition);
     deployment.launch(taker);
@@ -42,7 +42,7 @@ final class AddressSteps {
     for (var machine : moved) {
       scene.stop(machine);
       machine.rename(deployment.newName());
-      machine.listenOn(deployment.newAddress());
+      machine.peer.listenOn(deployment.newAddress());
     }
     deployment.publishNames();
     deployment.resetScripts();

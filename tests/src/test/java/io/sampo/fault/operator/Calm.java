@@ -74,19 +74,16 @@ record Calm(Duration length) implements RoundStep {
 
   private static void requireHealthy(Machine machine) {
     var readiness = machine.peer.get("/readyz");
-    if (!readiness.isOk()) {
-      throw new Violation(Breach.CASCADE, machine + " is unready: " + readiness);
-    }
+    Violation.require(readiness.isOk(), Breach.CASCADE, "%s is unready: %s", machine, readiness);
     var findings = Findings.ofIssues(machine);
-    if (!findings.peersWith(PeerFault.DISK_HUNG.cause()).isEmpty()) {
+    if (!findings.peersWith(PeerFault.DISK_HUNG.cause).isEmpty()) {
       throw new Violation(Breach.CASCADE, machine + " reports " + findings);
     }
     // The events keep a replica that was Dead only between two polls.
     for (var event : machine.get("/cluster/events").ifOk().stream().toList()) {
       for (var message : event.findValuesAsText("message")) {
-        if (message.contains("Dead")) {
-          throw new Violation(Breach.CASCADE, machine + " reports: " + message);
-        }
+        Violation.require(
+            !message.contains("Dead"), Breach.CASCADE, "%s reports: %s", machine, message);
       }
     }
   }

@@ -189,10 +189,7 @@ final class CopySteps {
     Patience.LONG.requireNo(
         kind,
         () ->
-            scene.deployment().serving().stream()
-                .map(machine -> Layout.read(machine, NAME))
-                .filter(layout -> layout.filter(condition).isEmpty())
-                .map(layout -> otherwise + ": " + layout)
-                .findFirst());
+            Deployment.first(scene.deployment().serving(), it -> it.layoutUnless(NAME, condition))
+                .map(layout -> otherwise + ": " + layout));
   }
 }

@@ -1,13 +1,11 @@
 package io.sampo.fault.operator;
 
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.harness.Dice;
 import io.sampo.harness.Layout;
 import io.sampo.harness.Patience;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Rest;
-import io.sampo.peers.Fault;
 import io.sampo.peers.HostsFile;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -43,9 +42,8 @@ final class Deployment implements Rest, AutoCloseable {
   private final RoundPlan plan;
   private final Path folder;
   private final Journal journal;
-  private final LocalCluster cluster;
+  final LocalCluster cluster;
   private final HostsFile hosts;
-  private final Optional<Links> links;
   private final Optional<PeerCertificates> certificates;
   private final Optional<SlowSync> slowSync;
   private final int p2pPort = FreePortAllocator.next();
@@ -58,9 +56,11 @@ final class Deployment implements Rest, AutoCloseable {
     this.plan = plan;
     this.folder = folder;
     this.journal = journal;
-    this.cluster = LocalCluster.direct(folder, 0);
+    this.cluster =
+        plan.needs(Equipment.LINKS)
+            ? LocalCluster.cuttable(folder, 0)
+            : LocalCluster.direct(folder, 0);
     this.hosts = new HostsFile(folder.resolve("hosts"));
-    this.links = ifNeeded(Equipment.LINKS, Links::new);
     this.certificates =
         ifNeeded(Equipment.TLS, () -> PeerCertificates.create(folder.resolve("tls")));
     this.slowSync = ifNeeded(Equipment.SLOW_SYNC, () -> SlowSync.build(folder, Calm.SYNC_DELAY));
@@ -72,18 +72,22 @@ final class Deployment implements Rest, AutoCloseable {
 
   /** Adds a stopped machine with an empty volume, whose script has only {@code --uri}. */
   Machine add() {
-    var peer = cluster.addAlone();
-    peer.move("", p2pPort, controlPort);
+    var peer =
+        cluster.addAlone(one -> {
+          one.move(newName(), p2pPort, controlPort);
+          one.listenOn(newAddress());
+        });
     // The peers restart too often for the optimizing compiler and the warm-up to pay.
     peer.addJavaOption("-XX:TieredStopAtLevel=1 -Dsampo.simd=false");
     peer.set("storage.warm_up", "false");
     peer.set("storage.snapshots_path", snapshots().toString());
     equip(peer);
     var machine = new Machine(peer);
-    machine.rename(newName());
-    machine.listenOn(newAddress());
+    machine.resetScript();
     machine.fixId(Optional.of(peer.number() + 1L).filter(_ -> plan.fixesIds()));
-    links.ifPresentOrElse(network -> network.add(machine), () -> hosts.install(peer));
+    if (!plan.needs(Equipment.LINKS)) {
+      hosts.install(peer);
+    }
     machines.add(machine);
     publishNames();
     return machine;
@@ -112,10 +116,6 @@ final class Deployment implements Rest, AutoCloseable {
     slowSync.ifPresent(library -> library.install(peer));
   }
 
-  Links links() {
-    return links.orElseThrow();
-  }
-
   PeerCertificates certificates() {
     return certificates.orElseThrow();
   }
@@ -135,7 +135,7 @@ final class Deployment implements Rest, AutoCloseable {
 
   /** Makes each machine's name resolve to its address, and all other names to nothing. */
   void publishNames() {
-    hosts.publish(machines.stream().collect(Collectors.toMap(Machine::name, Machine::address)));
+    hosts.publish(cluster.peers().stream().collect(Collectors.toMap(Peer::host, Peer::address)));
   }
 
   /** Restores the usual scripts, in which all machines but the first bootstrap from the first. */
@@ -145,7 +145,7 @@ final class Deployment implements Rest, AutoCloseable {
   }
 
   void launch(Machine machine) {
-    journal.note("start %s on %s: %s", machine, machine.address(), machine.launch());
+    journal.note("start %s on %s: %s", machine, machine.peer.address(), machine.launch());
   }
 
   /** Starts the machines, and waits until each is ready or has refused. */
@@ -233,13 +233,13 @@ final class Deployment implements Rest, AutoCloseable {
     delete("/collections/" + collection + "?timeout=50");
   }
 
-  Layout layout(String collection) {
-    return Layout.of(read(Layout.path(collection)));
+  /** Returns the first complaint about any of some machines. */
+  static Optional<String> first(List<Machine> some, Function<Machine, Optional<String>> complaint) {
+    return some.stream().flatMap(machine -> complaint.apply(machine).stream()).findFirst();
   }
 
-  /** Injects a fault, and returns an action that heals it. */
-  Runnable begin(Fault fault, Machine machine, Dice dice) {
-    return fault.begin(cluster, machine.peer, dice);
+  Layout layout(String collection) {
+    return Layout.of(read(Layout.path(collection)));
   }
 
   /** Repeats a request until it succeeds on a serving machine. */
@@ -279,13 +279,8 @@ final class Deployment implements Rest, AutoCloseable {
     return successes.getFirst();
   }
 
-  String state() {
-    return cluster.state();
-  }
-
   @Override
   public void close() {
     cluster.close();
-    links.ifPresent(Links::close);
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.fault.operator;
 
+import io.sampo.peers.Links;
+
 /** What the machines of a round have only if one of its steps needs it. */
 public enum Equipment {
   /** A file system each. It needs root, and such a volume cannot be wiped or swapped. */

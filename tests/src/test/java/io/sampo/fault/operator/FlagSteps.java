@@ -1,9 +1,8 @@
 package io.sampo.fault.operator;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.apache.commons.io.function.Uncheck;
 
 /** The steps that restart peers with other flags. */
 final class FlagSteps {
@@ -24,12 +23,8 @@ final class FlagSteps {
   }
 
   private static String writeConfig(Machine machine) {
-    try {
-      var file = machine.peer.process().folder().resolve("extra.yaml");
-      return Files.writeString(file, "log_level: INFO\n").toString();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var file = machine.peer.process().folder().resolve("extra.yaml");
+    return Uncheck.get(() -> Files.writeString(file, "log_level: INFO\n")).toString();
   }
 
   static void leaveReinit(Scene scene) {
@@ -103,11 +98,11 @@ final class FlagSteps {
     scene.stop(member);
     var stranger = deployment.add();
     stranger.setOutside(true);
-    stranger.listenOn(member.address());
+    stranger.peer.listenOn(member.peer.address());
     deployment.publishNames();
     scene.start(stranger);
     scene.check();
-    member.listenOn(deployment.newAddress());
+    member.peer.listenOn(deployment.newAddress());
     deployment.publishNames();
     member.bootstrapFrom(stranger);
     scene.start(member);

@@ -1,5 +1,6 @@
 package io.sampo.fault.operator;
 
+import io.sampo.harness.Layout;
 import io.sampo.harness.Program;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * A peer as its operator knows it: a name, an IP address, a volume and a start script. The round's
@@ -27,8 +29,6 @@ final class Machine implements Rest {
   final Peer peer;
   private final Map<StartFlag, List<String>> flags = new EnumMap<>(StartFlag.class);
   private final Map<Integer, String> errors = new ConcurrentHashMap<>();
-  private String name = "";
-  private String address = "";
   private boolean clustered = true;
   private Optional<Long> fixedId = Optional.empty();
   private Optional<Long> id = Optional.empty();
@@ -41,25 +41,10 @@ final class Machine implements Rest {
     this.peer = peer;
   }
 
-  String name() {
-    return name;
-  }
-
   /** Gives it another host name, and so another URI, from its next start. */
   void rename(String next) {
-    name = next;
     peer.move(next, peer.p2pPort(), peer.controlPort());
     set(StartFlag.URI, peer.uri());
-  }
-
-  String address() {
-    return address;
-  }
-
-  /** Sets the IP address on which it listens from its next start. */
-  void listenOn(String next) {
-    address = next;
-    peer.set("cluster.p2p.host", next);
   }
 
   Volume volume() {
@@ -202,6 +187,20 @@ final class Machine implements Rest {
         isInside() ? peer.view().filter(own -> own.peerId() != 0) : Optional.<ClusterView>empty();
     view.ifPresent(own -> id = Optional.of(own.peerId()));
     return view;
+  }
+
+  /** Describes its layout of a collection, unless that meets a condition. */
+  Optional<String> layoutUnless(String collection, Predicate<Layout> condition) {
+    var layout = Layout.read(this, collection);
+    return Waits.unless(
+        layout.filter(condition).isPresent(), this + " has " + collection + " as " + layout);
+  }
+
+  /** Describes a collection of the clients that it does not show at rest. */
+  Optional<String> unsettled() {
+    return Target.COLLECTIONS.stream()
+        .flatMap(collection -> layoutUnless(collection, Layout::isSettled).stream())
+        .findFirst();
   }
 
   /** Returns the end of the log of its last start. */

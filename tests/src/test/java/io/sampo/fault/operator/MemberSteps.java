@@ -114,7 +114,7 @@ final class MemberSteps {
             .run();
     scene.journal().note("sampo inspect on %s: %s", survivor, report);
     if (!report.json().has("position")) {
-      throw new Violation(Breach.STUCK, "%s has no known position: %s".formatted(survivor, report));
+      throw new Violation(Breach.STUCK, survivor + " has no known position: " + report);
     }
     return report.json().path("position").asLong();
   }

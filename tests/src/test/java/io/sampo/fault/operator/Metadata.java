@@ -1,7 +1,7 @@
 package io.sampo.fault.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Layout;
+import io.sampo.harness.Violation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,8 @@ record Metadata(Map<String, Object> parts) {
         }
       }
       return Optional.empty();
-    } catch (Unreadable e) {
-      return Optional.of(e.toString());
+    } catch (Violation unreadable) {
+      return Optional.of(unreadable.toString());
     }
   }
 
@@ -43,14 +43,14 @@ record Metadata(Map<String, Object> parts) {
 
   private static Metadata of(Machine asked) {
     var parts = new TreeMap<String, Object>();
-    parts.put("the members", get(asked, "/cluster").path("peers"));
-    parts.put("the aliases", sorted(get(asked, "/aliases").path("aliases").valueStream()));
-    for (var key : get(asked, KEYS)) {
-      parts.put("the key " + key, get(asked, KEYS + "/" + key.asText()));
+    parts.put("the members", asked.read("/cluster").path("peers"));
+    parts.put("the aliases", sorted(asked.read("/aliases").path("aliases").valueStream()));
+    for (var key : asked.read(KEYS)) {
+      parts.put("the key " + key, asked.read(KEYS + "/" + key.asText()));
     }
-    for (var name : get(asked, "/collections").findValuesAsText("name")) {
+    for (var name : asked.read("/collections").findValuesAsText("name")) {
       var path = "/collections/" + name;
-      var info = get(asked, path);
+      var info = asked.read(path);
       parts.put("the configuration of " + name, info.path("config"));
       parts.put("the creation of " + name, info.path("created_at"));
       info.path("payload_schema")
@@ -58,11 +58,11 @@ record Metadata(Map<String, Object> parts) {
               parts.put("the index %s of %s".formatted(field, name), index.path("data_type")));
       parts.put(
           "the replicas of " + name,
-          sorted(Layout.of(get(asked, Layout.path(name))).replicas().stream()));
+          sorted(Layout.of(asked.read(Layout.path(name))).replicas().stream()));
       if (info.at("/config/params/sharding_method").asText().equals("custom")) {
         parts.put(
             "the shard keys of " + name,
-            sorted(get(asked, path + "/shards").path("shard_keys").valueStream()));
+            sorted(asked.read(path + "/shards").path("shard_keys").valueStream()));
       }
     }
     return new Metadata(parts);
@@ -70,20 +70,5 @@ record Metadata(Map<String, Object> parts) {
 
   private static List<?> sorted(Stream<?> items) {
     return items.sorted(Comparator.comparing(Object::toString)).toList();
-  }
-
-  private static JsonNode get(Machine asked, String path) {
-    return asked
-        .get(path)
-        .ifOk()
-        .orElseThrow(() -> new Unreadable("GET %s fails on %s".formatted(path, asked)));
-  }
-
-  private static final class Unreadable extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    Unreadable(String message) {
-      super(message);
-    }
   }
 }

@@ -19,14 +19,10 @@ final class Moves {
 
   /** Waits until every peer sees all replicas in sync and no transfer, and returns that layout. */
   static Layout awaitRest(Scene scene, String collection) {
+    var all = scene.deployment().machines();
     Patience.LONG.requireNo(
         Breach.STUCK,
-        () ->
-            scene.deployment().machines().stream()
-                .map(machine -> Layout.read(machine, collection))
-                .filter(layout -> layout.filter(Layout::isSettled).isEmpty())
-                .map(layout -> "%s does not come to rest: %s".formatted(collection, layout))
-                .findFirst());
+        () -> Deployment.first(all, it -> it.layoutUnless(collection, Layout::isSettled)));
     return scene.deployment().layout(collection);
   }
 

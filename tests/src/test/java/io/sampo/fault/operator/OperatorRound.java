@@ -4,7 +4,7 @@ import io.sampo.harness.Dice;
 import io.sampo.harness.Patience;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
-import io.sampo.peers.LocalCluster;
+import io.sampo.junit.process.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class OperatorRound {
     long from = System.nanoTime();
     var violation = new OperatorRound(plan, Uncheck.get(() -> Files.createDirectory(folder))).run();
     if (violation.isEmpty()) {
-      LocalCluster.delete(folder);
+      Shell.delete(folder);
     }
     return new Report(plan, Waits.since(from), violation, folder);
   }
@@ -79,7 +79,7 @@ public final class OperatorRound {
         return Optional.empty();
       } catch (AssertionError | RuntimeException e) {
         var text = doing + ", " + Violation.of(e).getMessage();
-        journal.note("%s%n%s", text, deployment.state());
+        journal.note("%s%n%s", text, deployment.cluster.state());
         return Optional.of(text);
       }
     }

@@ -3,107 +3,33 @@ package io.sampo.fault.operator;
 import io.sampo.cluster.api.upkeep.Cause;
 import io.sampo.harness.Waits;
 import io.sampo.peers.Fault;
+import io.sampo.peers.Peer;
 import io.sampo.peers.PeerCertificates;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /** The faults that make a running peer sick. Each can be started and healed. */
 enum PeerFault {
-  DISK_HUNG(Effect.UNREADY, Equipment.DISKS),
-  DISK_FULL(Effect.READ_ONLY, Equipment.DISKS),
-  DISK_READ_ONLY(Effect.UNREADY, Equipment.DISKS),
+  DISK_HUNG(Cause.DISK_STALLED, Effect.UNREADY, Equipment.DISKS),
+  DISK_FULL(Cause.DISK_FULL, Effect.READ_ONLY, Equipment.DISKS),
+  DISK_READ_ONLY(Cause.DISK_FAILED, Effect.UNREADY, Equipment.DISKS),
   /** The others cannot connect to the peer, but it can connect to them. */
-  PORT_BLOCKED(Effect.CUT_OFF, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      inbound(scene, sick, links(scene)::block);
-      return () -> inbound(scene, sick, links(scene)::open);
-    }
-  },
+  PORT_BLOCKED(Cause.LINK_BLOCKED, Effect.CUT_OFF, Equipment.LINKS),
   /** The others can connect to the peer, but it cannot connect to them. */
-  ONE_WAY(Effect.CUT_OFF, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      outbound(scene, sick, links(scene)::block);
-      return () -> outbound(scene, sick, links(scene)::open);
-    }
-  },
-  CUT_FROM_LEADER(Effect.CUT_OFF, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      links(scene).cut(sick, Victim.LEADER.find(scene).getFirst());
-      return links(scene)::heal;
-    }
-  },
+  ONE_WAY(Cause.LINK_BLOCKED, Effect.CUT_OFF, Equipment.LINKS),
+  CUT_FROM_LEADER(Cause.LINK_BLOCKED, Effect.CUT_OFF, Equipment.LINKS),
   /** The peer's name is gone, and the address that the others have cached no longer works. */
-  NAME_UNRESOLVED(Effect.CUT_OFF, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      links(scene).setResolvable(sick, false);
-      var unblock = PORT_BLOCKED.begin(scene, sick);
-      return () -> {
-        unblock.run();
-        links(scene).setResolvable(sick, true);
-      };
-    }
-  },
+  NAME_UNRESOLVED(Cause.NAME_UNRESOLVED, Effect.CUT_OFF, Equipment.LINKS),
   /** The peer's name leads to another cluster, which has the same key and CA. */
-  STRANGER(Effect.CUT_OFF, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      var others = scene.deployment().others(sick);
-      var stranger = scene.deployment().add();
-      stranger.setOutside(true);
-      scene.start(stranger);
-      others.forEach(other -> links(scene).redirect(other, sick, stranger));
-      return () -> {
-        scene.deployment().discard(stranger);
-        inbound(scene, sick, links(scene)::open);
-      };
-    }
-  },
+  STRANGER(Cause.STRANGER_AT_ADDRESS, Effect.CUT_OFF, Equipment.LINKS),
   /** The peer restarts with another key. The usual one still lets clients read. */
-  WRONG_KEY(Effect.UNREADY, Equipment.API_KEY) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      sick.peer.set("service.read_only_api_key", Deployment.API_KEY);
-      restart(scene, sick, "another-key");
-      return () -> {
-        sick.peer.unset("service.read_only_api_key");
-        restart(scene, sick, Deployment.API_KEY);
-      };
-    }
-
-    private static void restart(Scene scene, Machine machine, String key) {
-      scene.deployment().stop(machine, true);
-      machine.peer.set("service.api_key", key);
-      scene.deployment().launch(machine);
-      scene.deployment().awaitListening(machine);
-    }
-  },
-  WRONG_CLOCK(Effect.NONE, Equipment.CLOCKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      var clock = sick.peer.clock().orElseThrow();
-      clock.setOffset(Duration.ofHours(scene.dice().oneIn(2) ? 1 : -1));
-      return () -> clock.setOffset(Duration.ZERO);
-    }
-  },
-  CERTIFICATE_UNTRUSTED(Effect.REJECTED, Equipment.TLS, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      return withCertificate(scene, sick, PeerCertificates.Kind.UNTRUSTED);
-    }
-  },
-  CERTIFICATE_EXPIRED(Effect.REJECTED, Equipment.TLS, Equipment.LINKS) {
-    @Override
-    Runnable begin(Scene scene, Machine sick) {
-      return withCertificate(scene, sick, PeerCertificates.Kind.EXPIRED);
-    }
-  };
+  WRONG_KEY(Cause.WRONG_API_KEY, Effect.UNREADY, Equipment.API_KEY),
+  WRONG_CLOCK(Cause.CLOCK_SKEW, Effect.NONE, Equipment.CLOCKS),
+  CERTIFICATE_UNTRUSTED(
+      Cause.CERTIFICATE_UNTRUSTED, Effect.REJECTED, Equipment.TLS, Equipment.LINKS),
+  CERTIFICATE_EXPIRED(Cause.CERTIFICATE_EXPIRED, Effect.REJECTED, Equipment.TLS, Equipment.LINKS);
 
   /** What a fault does to one peer beside a healthy majority. */
   enum Effect {
@@ -123,38 +49,82 @@ enum PeerFault {
     }
   }
 
+  /** What the status must name. */
+  final Cause cause;
+
   final Effect effect;
 
   @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
   final Set<Equipment> needs;
 
-  PeerFault(Effect effect, Equipment... needs) {
+  PeerFault(Cause cause, Effect effect, Equipment... needs) {
+    this.cause = cause;
     this.effect = effect;
     this.needs = Set.of(needs);
   }
 
-  /**
-   * Injects the fault as its last action, and returns an action that heals it. By default, it is
-   * the {@link Fault} of the same name.
-   */
+  /** Injects the fault as its last action, and returns an action that heals it. */
   Runnable begin(Scene scene, Machine sick) {
-    return scene.deployment().begin(Fault.valueOf(name()), sick, scene.dice());
+    var cluster = scene.deployment().cluster;
+    var peer = sick.peer;
+    var others = cluster.others(peer);
+    return switch (this) {
+      case DISK_HUNG, DISK_FULL, DISK_READ_ONLY ->
+          Fault.valueOf(name()).begin(cluster, peer, scene.dice());
+      case PORT_BLOCKED -> {
+        others.forEach(other -> cluster.links().block(other, peer));
+        yield () -> others.forEach(other -> cluster.links().open(other, peer));
+      }
+      case ONE_WAY -> {
+        others.forEach(other -> cluster.links().block(peer, other));
+        yield () -> others.forEach(other -> cluster.links().open(peer, other));
+      }
+      case CUT_FROM_LEADER -> {
+        var leader = Victim.LEADER.find(scene).getFirst().peer;
+        cluster.network().cutBothWays(peer.number(), leader.number());
+        yield cluster.network()::heal;
+      }
+      case NAME_UNRESOLVED -> {
+        cluster.links().setResolvable(peer, false);
+        var unblock = PORT_BLOCKED.begin(scene, sick);
+        yield () -> {
+          unblock.run();
+          cluster.links().setResolvable(peer, true);
+        };
+      }
+      case STRANGER -> {
+        var stranger = scene.deployment().add();
+        stranger.setOutside(true);
+        scene.start(stranger);
+        others.forEach(other -> cluster.links().redirect(other, peer, stranger.peer));
+        yield () -> {
+          scene.deployment().discard(stranger);
+          others.forEach(other -> cluster.links().open(other, peer));
+        };
+      }
+      case WRONG_KEY -> {
+        peer.set("service.read_only_api_key", Deployment.API_KEY);
+        restart(scene, sick, "another-key");
+        yield () -> {
+          peer.unset("service.read_only_api_key");
+          restart(scene, sick, Deployment.API_KEY);
+        };
+      }
+      case WRONG_CLOCK -> {
+        var clock = peer.clock().orElseThrow();
+        clock.setOffset(Duration.ofHours(scene.dice().oneIn(2) ? 1 : -1));
+        yield () -> clock.setOffset(Duration.ZERO);
+      }
+      case CERTIFICATE_UNTRUSTED -> withCertificate(scene, peer, PeerCertificates.Kind.UNTRUSTED);
+      case CERTIFICATE_EXPIRED -> withCertificate(scene, peer, PeerCertificates.Kind.EXPIRED);
+    };
   }
 
-  /** Returns the cause that the status must name. */
-  Cause cause() {
-    return switch (this) {
-      case DISK_HUNG -> Cause.DISK_STALLED;
-      case DISK_FULL -> Cause.DISK_FULL;
-      case DISK_READ_ONLY -> Cause.DISK_FAILED;
-      case PORT_BLOCKED, ONE_WAY, CUT_FROM_LEADER -> Cause.LINK_BLOCKED;
-      case NAME_UNRESOLVED -> Cause.NAME_UNRESOLVED;
-      case STRANGER -> Cause.STRANGER_AT_ADDRESS;
-      case WRONG_KEY -> Cause.WRONG_API_KEY;
-      case WRONG_CLOCK -> Cause.CLOCK_SKEW;
-      case CERTIFICATE_UNTRUSTED -> Cause.CERTIFICATE_UNTRUSTED;
-      case CERTIFICATE_EXPIRED -> Cause.CERTIFICATE_EXPIRED;
-    };
+  private static void restart(Scene scene, Machine machine, String key) {
+    scene.deployment().stop(machine, true);
+    machine.peer.set("service.api_key", key);
+    scene.deployment().launch(machine);
+    scene.deployment().awaitListening(machine);
   }
 
   /** Returns the single peers that the fault can strike. A restart ends any role. */
@@ -166,39 +136,20 @@ enum PeerFault {
 
   /** Returns false if the fault on all peers is no fault, or another one. */
   boolean canStrikeAll() {
-    return switch (this) {
-      case DISK_HUNG,
-          DISK_FULL,
-          DISK_READ_ONLY,
-          PORT_BLOCKED,
-          NAME_UNRESOLVED,
-          CERTIFICATE_UNTRUSTED,
-          CERTIFICATE_EXPIRED ->
-          true;
-      case ONE_WAY, CUT_FROM_LEADER, STRANGER, WRONG_KEY, WRONG_CLOCK -> false;
-    };
+    return !Set.of(ONE_WAY, CUT_FROM_LEADER, STRANGER, WRONG_KEY, WRONG_CLOCK).contains(this);
   }
 
   /** Ends the peer's connections too, because only a new one checks a certificate. */
-  private static Runnable withCertificate(Scene scene, Machine sick, PeerCertificates.Kind kind) {
+  private static Runnable withCertificate(Scene scene, Peer sick, PeerCertificates.Kind kind) {
+    var cluster = scene.deployment().cluster;
     var certificates = scene.deployment().certificates();
-    certificates.replace(sick.peer, kind);
+    certificates.replace(sick, kind);
     Waits.pause(PeerCertificates.TTL);
-    inbound(scene, sick, links(scene)::open);
-    outbound(scene, sick, links(scene)::open);
-    return () -> certificates.replace(sick.peer, PeerCertificates.Kind.VALID);
-  }
-
-  private static Links links(Scene scene) {
-    return scene.deployment().links();
-  }
-
-  private static void inbound(Scene scene, Machine to, BiConsumer<Machine, Machine> change) {
-    scene.deployment().others(to).forEach(from -> change.accept(from, to));
-  }
-
-  private static void outbound(Scene scene, Machine from, BiConsumer<Machine, Machine> change) {
-    scene.deployment().others(from).forEach(to -> change.accept(from, to));
+    for (var other : cluster.others(sick)) {
+      cluster.links().open(other, sick);
+      cluster.links().open(sick, other);
+    }
+    return () -> certificates.replace(sick, PeerCertificates.Kind.VALID);
   }
 
   @Override

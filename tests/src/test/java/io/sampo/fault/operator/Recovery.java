@@ -2,13 +2,11 @@ package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Dice;
-import io.sampo.harness.Layout;
 import io.sampo.harness.Patience;
 import io.sampo.harness.Violation;
 import io.sampo.peers.LocalCluster;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An operator who reads the refusals of starts and {@code sampo status}, and does what they advise,
@@ -21,15 +19,7 @@ final class Recovery {
   private final Scene scene;
   private final Deployment deployment;
   private final Dice dice;
-  private int actions;
-
-  private sealed interface Turn {
-    record Acted() implements Turn {}
-
-    record Waiting(String complaint) implements Turn {}
-
-    record Healthy() implements Turn {}
-  }
+  private boolean hasActed;
 
   Recovery(Scene scene) {
     this.scene = scene;
@@ -38,58 +28,54 @@ final class Recovery {
   }
 
   void run() {
-    var healthy = new AtomicBoolean();
-    while (!healthy.get()) {
-      if (actions++ > MAX_ACTIONS) {
-        throw new Violation(Breach.STUCK, "the advice leads in a circle");
-      }
-      Patience.LONG.requireNo(
-          Breach.STUCK,
-          () -> {
-            scene.clients().requireNoViolation();
-            var turn = turn();
-            healthy.set(turn instanceof Turn.Healthy);
-            return turn instanceof Turn.Waiting(var complaint)
-                ? Optional.of(complaint)
-                : Optional.empty();
-          });
-    }
+    int actions = 0;
+    do {
+      Violation.require(actions++ <= MAX_ACTIONS, Breach.STUCK, "the advice leads in a circle");
+      hasActed = false;
+      Patience.LONG.requireNo(Breach.STUCK, this::turn);
+    } while (hasActed);
     scene.journal().note("healthy");
   }
 
-  private Turn turn() {
+  /** Ends a wait, after which another begins. */
+  private Optional<String> acted() {
+    hasActed = true;
+    return Optional.empty();
+  }
+
+  /** Does one thing if there is any, or else returns what keeps the cluster from being healthy. */
+  private Optional<String> turn() {
+    scene.clients().requireNoViolation();
     var refused = deployment.machines().stream().filter(Machine::hasExited).findFirst();
     if (refused.isPresent()) {
       Refusal.follow(scene, refused.get());
-      return new Turn.Acted();
+      return acted();
     }
     deployment.machines().forEach(Machine::view);
     var serving = deployment.serving();
     if (serving.isEmpty()) {
-      return StatusAdvice.startStopped(scene)
-          ? new Turn.Acted()
-          : new Turn.Waiting("no peer is ready");
+      return StatusAdvice.startStopped(scene) ? acted() : Optional.of("no peer is ready");
     }
     var asked = dice.pick(serving);
     boolean isTidy = RandomCommands.deleteSpareKeys(asked);
     var status = asked.cli("status");
     var report = status.json();
     if (!report.has("health")) {
-      return new Turn.Waiting(asked + " has no status: " + status);
+      return Optional.of(asked + " has no status: " + status);
     }
     if (StatusAdvice.follow(scene, asked, report) || readmit(asked, report)) {
-      return new Turn.Acted();
+      return acted();
     }
     var peers = report.path("peers").valueStream().toList();
     if (peers.stream().allMatch(peer -> peer.path("up").asBoolean()) && scene.losses().restore()) {
-      return new Turn.Acted();
+      return acted();
     }
     if (status.code() != 0) {
-      return new Turn.Waiting("the status of %s has %s".formatted(asked, report.path("problems")));
+      return Optional.of("the status of %s has %s".formatted(asked, report.path("problems")));
     }
     return isTidy
-        ? unfinished(asked, peers).<Turn>map(Turn.Waiting::new).orElseGet(Turn.Healthy::new)
-        : new Turn.Waiting("the spare shard keys cannot be deleted");
+        ? unfinished(asked, peers)
+        : Optional.of("the spare shard keys cannot be deleted");
   }
 
   /** Starts a machine that a command has removed with {@code --bootstrap}, as the manual says. */
@@ -124,12 +110,10 @@ final class Recovery {
     if (voters < Math.min(peers.size(), LocalCluster.MAX_VOTERS)) {
       return Optional.of("too few peers vote: " + peers);
     }
-    for (var collection : Target.COLLECTIONS) {
-      var layout = Layout.read(asked, collection);
-      if (layout.filter(Layout::isSettled).isEmpty()) {
-        return Optional.of("%s does not come to rest: %s".formatted(collection, layout));
-      }
-    }
+    return asked.unsettled().or(() -> resetBalancer(asked));
+  }
+
+  private static Optional<String> resetBalancer(Machine asked) {
     // Nothing may move by itself during the next step.
     var mode = asked.get("/cluster/plan").ifOk().map(plan -> plan.path("auto").asText());
     if (!mode.equals(Optional.of("plan"))) {

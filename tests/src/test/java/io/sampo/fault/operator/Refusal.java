@@ -8,109 +8,18 @@ import java.util.regex.Pattern;
 
 /** The advice with which a start can be refused, and how an operator follows each. */
 enum Refusal {
-  ENABLE_CLUSTER("Set cluster\\.enabled to true") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      machine.enableCluster(true);
-      scene.start(machine);
-    }
-  },
-  STOP_TWIN("Stop that process first") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      var twin =
-          find(
-              scene,
-              other -> other != machine && other.isRunning() && other.id().equals(machine.id()),
-              advice);
-      if (scene.clients().isWriting()) {
-        // The twin has writes that this volume lacks, so the mistake is the newcomer.
-        scene.deployment().discard(machine);
-        return;
-      }
-      scene.stop(twin);
-      scene.deployment().discard(twin);
-      machine.bootstrapFrom(scene.anyOther(machine));
-      scene.start(machine);
-    }
-  },
-  GIVE_UP_SHARDS("give up those shards with DELETE (/cluster/peer/\\d+\\?force=true)") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      scene.deployment().delete(advice.group(1));
-      scene.start(machine);
-    }
-  },
-  REINIT_ELSEWHERE("Run --reinit on the peer at (http://[\\w.-]+:\\d+)") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      reinitFrom(scene, find(scene, other -> other.peer.uri().equals(advice.group(1)), advice));
-    }
-  },
-  REINIT_HERE("Start this peer with --reinit and without --bootstrap") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      if (scene.dice().oneIn(3)) {
-        scene.checks().forfeitMetadata();
-        machine.set(StartFlag.DISCARD_METADATA);
-        scene.start(machine);
-      } else {
-        reinitFrom(scene, machine);
-      }
-    }
-  },
-  GIVE_UP_CHANGES("start with --reinit --bootstrap (http://[\\w.-]+:\\d+) --discard-metadata") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      scene.checks().forfeitMetadata();
-      machine.bootstrapFrom(find(scene, other -> other.peer.uri().equals(advice.group(1)), advice));
-      machine.set(StartFlag.REINIT);
-      machine.set(StartFlag.DISCARD_METADATA);
-      scene.start(machine);
-    }
-  },
-  DROP_REINIT("Start it without --reinit") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      machine.unset(StartFlag.REINIT);
-      scene.start(machine);
-    }
-  },
-  CHECK_BOOTSTRAP("Check --bootstrap") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      var serving = scene.deployment().serving();
-      if (!serving.isEmpty()) {
-        machine.bootstrapFrom(scene.dice().pick(serving));
-      }
-      scene.start(machine);
-    }
-  },
-  START_SOURCE("Start peer (\\d+) first\\. If that has lost its volume, send DELETE (\\S+)") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      if (scene.deployment().withId(Long.parseLong(advice.group(1))).isEmpty()) {
-        scene.deployment().delete(advice.group(2));
-      }
-      StatusAdvice.startStopped(scene);
-    }
-  },
-  DROP_BOOTSTRAP("Start it without --bootstrap") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      machine.unset(StartFlag.BOOTSTRAP);
-      scene.start(machine);
-    }
-  },
+  ENABLE_CLUSTER("Set cluster\\.enabled to true"),
+  STOP_TWIN("Stop that process first"),
+  GIVE_UP_SHARDS("give up those shards with DELETE (/cluster/peer/\\d+\\?force=true)"),
+  REINIT_ELSEWHERE("Run --reinit on the peer at (http://[\\w.-]+:\\d+)"),
+  REINIT_HERE("Start this peer with --reinit and without --bootstrap"),
+  GIVE_UP_CHANGES("start with --reinit --bootstrap (http://[\\w.-]+:\\d+) --discard-metadata"),
+  DROP_REINIT("Start it without --reinit"),
+  CHECK_BOOTSTRAP("Check --bootstrap"),
+  START_SOURCE("Start peer (\\d+) first\\. If that has lost its volume, send DELETE (\\S+)"),
+  DROP_BOOTSTRAP("Start it without --bootstrap"),
   /** The snapshot is older than the points, so the operator takes it out of the script. */
-  KEEP_COLLECTION("Use --force-snapshot to overwrite it") {
-    @Override
-    void follow(Scene scene, Machine machine, MatchResult advice) {
-      machine.unset(StartFlag.SNAPSHOT);
-      machine.unset(StartFlag.STORAGE_SNAPSHOT);
-      scene.start(machine);
-    }
-  };
+  KEEP_COLLECTION("Use --force-snapshot to overwrite it");
 
   private final Pattern pattern;
 
@@ -118,7 +27,63 @@ enum Refusal {
     this.pattern = Pattern.compile(pattern);
   }
 
-  abstract void follow(Scene scene, Machine machine, MatchResult advice);
+  private void follow(Scene scene, Machine machine, MatchResult advice) {
+    var deployment = scene.deployment();
+    Predicate<Machine> isNamed = other -> other.peer.uri().equals(advice.group(1));
+    switch (this) {
+      case ENABLE_CLUSTER -> machine.enableCluster(true);
+      case STOP_TWIN -> {
+        Predicate<Machine> isTwin =
+            other -> other != machine && other.isRunning() && other.id().equals(machine.id());
+        var twin = find(scene, isTwin, advice);
+        if (scene.clients().isWriting()) {
+          // The twin has writes that this volume lacks, so the mistake is the newcomer.
+          deployment.discard(machine);
+          return;
+        }
+        scene.stop(twin);
+        deployment.discard(twin);
+        machine.bootstrapFrom(scene.anyOther(machine));
+      }
+      case GIVE_UP_SHARDS -> deployment.delete(advice.group(1));
+      case REINIT_ELSEWHERE -> {
+        reinitFrom(scene, find(scene, isNamed, advice));
+        return;
+      }
+      case REINIT_HERE -> {
+        if (!scene.dice().oneIn(3)) {
+          reinitFrom(scene, machine);
+          return;
+        }
+        scene.checks().forfeitMetadata();
+        machine.set(StartFlag.DISCARD_METADATA);
+      }
+      case GIVE_UP_CHANGES -> {
+        scene.checks().forfeitMetadata();
+        machine.bootstrapFrom(find(scene, isNamed, advice));
+        machine.set(StartFlag.REINIT);
+        machine.set(StartFlag.DISCARD_METADATA);
+      }
+      case DROP_REINIT -> machine.unset(StartFlag.REINIT);
+      case CHECK_BOOTSTRAP -> {
+        var serving = deployment.serving();
+        if (!serving.isEmpty()) {
+          machine.bootstrapFrom(scene.dice().pick(serving));
+        }
+      }
+      case START_SOURCE -> {
+        if (deployment.withId(Long.parseLong(advice.group(1))).isEmpty()) {
+          deployment.delete(advice.group(2));
+        }
+        StatusAdvice.startStopped(scene);
+        return;
+      }
+      case DROP_BOOTSTRAP -> machine.unset(StartFlag.BOOTSTRAP);
+      case KEEP_COLLECTION ->
+          List.of(StartFlag.SNAPSHOT, StartFlag.STORAGE_SNAPSHOT).forEach(machine::unset);
+    }
+    scene.start(machine);
+  }
 
   /** Checks how a machine has exited, and does what the end of its log says. */
   static void follow(Scene scene, Machine machine) {

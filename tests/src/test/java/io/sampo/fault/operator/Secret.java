@@ -36,8 +36,7 @@ record Secret(String text, boolean isKey) {
       deployment.call("PUT", PATH + "/shards?timeout=50", "{%s, %s}".formatted(KEY, replicas));
     }
     if (isIndexed) {
-      deployment.call(
-          "PUT", PATH + "/index?wait=true", "{'field_name': 'card', 'field_schema': 'keyword'}");
+      deployment.index(PATH, "card", "keyword");
     }
     var payload = "'payload': {'card': '%s'}".formatted(text);
     var points =

@@ -1,13 +1,14 @@
 package io.sampo.fault.operator;
 
 import io.sampo.cluster.api.upkeep.Cause;
-import io.sampo.harness.Layout;
 import io.sampo.harness.Patience;
 import io.sampo.harness.Violation;
+import io.sampo.harness.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One fault on some machines, from its injection until they have returned by themselves. */
 final class Sickness {
@@ -62,7 +63,7 @@ final class Sickness {
    * A peer that hears no other, and whose connections are refused, sees just what a stop causes.
    */
   private Cause cause() {
-    return fault == PeerFault.PORT_BLOCKED && healthy.isEmpty() ? Cause.PEER_DOWN : fault.cause();
+    return fault == PeerFault.PORT_BLOCKED && healthy.isEmpty() ? Cause.PEER_DOWN : fault.cause;
   }
 
   /** Returns what is wrong, unless the findings name the sick peers and the cause. */
@@ -80,29 +81,20 @@ final class Sickness {
   }
 
   private Optional<String> obstacleToReturn() {
-    var machines = scene.deployment().machines();
-    for (var machine : machines) {
-      if (!machine.serves()) {
-        return Optional.of(machine + " is not ready");
-      }
-      for (var collection : Target.COLLECTIONS) {
-        var layout = Layout.read(machine, collection);
-        if (layout.filter(Layout::isSettled).isEmpty()) {
-          return Optional.of("%s has %s as %s".formatted(machine, collection, layout));
-        }
-      }
+    var all = scene.deployment().machines();
+    return Deployment.first(
+            all, it -> Waits.unless(it.serves(), it + " is not ready").or(it::unsettled))
+        .or(() -> Deployment.first(all, this::traceOn));
+  }
+
+  private Optional<String> traceOn(Machine machine) {
+    var findings = Findings.ofIssues(machine);
+    if (!findings.peersWith(cause()).isEmpty()) {
+      return Optional.of("%s still has %s".formatted(machine, findings));
     }
-    for (var machine : machines) {
-      var findings = Findings.ofIssues(machine);
-      if (!findings.peersWith(cause()).isEmpty()) {
-        return Optional.of("%s still has %s".formatted(machine, findings));
-      }
-      for (var target : Target.values()) {
-        if (!scene.clients().isComplete(machine, target)) {
-          return Optional.of("%s lacks points of %s".formatted(machine, target));
-        }
-      }
-    }
-    return Optional.empty();
+    return Stream.of(Target.values())
+        .filter(target -> !scene.clients().isComplete(machine, target))
+        .map(target -> "%s lacks points of %s".formatted(machine, target))
+        .findFirst();
   }
 }

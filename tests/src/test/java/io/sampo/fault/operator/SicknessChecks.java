@@ -198,9 +198,8 @@ final class SicknessChecks {
   private void requireNoneDead(Machine asked) {
     for (var collection : Target.COLLECTIONS) {
       var layout = layout(asked, collection);
-      if (!layout.isSettled()) {
-        throw new Violation(Breach.CASCADE, "%s has %s as %s".formatted(asked, collection, layout));
-      }
+      Violation.require(
+          layout.isSettled(), Breach.CASCADE, "%s has %s as %s", asked, collection, layout);
     }
   }
 

@@ -2,7 +2,9 @@ package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Layout;
+import io.sampo.harness.Program;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -11,85 +13,15 @@ import java.util.regex.Pattern;
  * patterns match a problem's description and advice. All other problems must go away by themselves.
  */
 enum StatusAdvice {
-  START_MAJORITY("Start a majority of the peers") {
-    @Override
-    boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      return startStopped(scene);
-    }
-  },
-  RESTART_OR_DRAIN("If it is gone for good, run 'sampo (drain (\\d+))'") {
-    @Override
-    boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      var machine = scene.deployment().withId(Long.parseLong(advice.group(2)));
-      if (machine.isPresent()) {
-        return startStopped(scene);
-      }
-      var drain = asked.cli(advice.group(1) + " --yes --timeout 30s");
-      scene.journal().note("sampo %s: %s", advice.group(1), drain);
-      var stranded = STRANDED.matcher(drain.errors());
-      if (!stranded.find()) {
-        return drain.code() == 0;
-      }
-      for (var collection : Target.COLLECTIONS) {
-        if (List.of(stranded.group(1).split("\\W+")).contains(collection)) {
-          scene.losses().giveUp(collection, drain.toString());
-        }
-      }
-      return true;
-    }
-  },
+  START_MAJORITY("Start a majority of the peers"),
+  RESTART_OR_DRAIN("If it is gone for good, run 'sampo (drain (\\d+))'"),
   REJOIN_OR_REMOVE(
-      "Start it with --reinit --bootstrap\\..* DELETE (/cluster/peer/(\\d+)\\?force=true)") {
-    @Override
-    boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      var machine = scene.deployment().withId(Long.parseLong(advice.group(2)));
-      if (machine.isEmpty()) {
-        scene.deployment().delete(advice.group(1));
-        return true;
-      }
-      machine.get().set(StartFlag.REINIT);
-      machine.get().bootstrapFrom(asked);
-      scene.restart(machine.get());
-      return true;
-    }
-  },
-  BALANCE("Run 'sampo (rebalance --apply)' to add them") {
-    @Override
-    boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      var run = asked.cli(advice.group(1) + " --mode on --yes --timeout 30s");
-      scene.journal().note("sampo %s: %s", advice.group(1), run);
-      return run.code() == 0;
-    }
-  },
+      "Start it with --reinit --bootstrap\\..* DELETE (/cluster/peer/(\\d+)\\?force=true)"),
+  BALANCE("Run 'sampo (rebalance --apply)' to add them"),
   /** A rolled-back replica has nothing to salvage, so the operator takes the backup. */
   RESTORE_SET_ASIDE(
-      "Collection '(\\w+)' has no active replica.*sampo salvage.*restore the collection from a backup") {
-    @Override
-    boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      boolean isLost = scene.losses().mayLose(advice.group(1));
-      if (isLost) {
-        scene.losses().giveUp(advice.group(1), advice.group());
-      }
-      return isLost;
-    }
-  },
-  RESTORE("Collection '(\\w+)' has no active replica.*restore the collection from a backup") {
-    @Override
-    boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      var collection = advice.group(1);
-      // A replica that is listed as in sync is only unreachable, and its peer has its own problem.
-      boolean isLost =
-          Layout.read(asked, collection)
-              .filter(layout ->
-                  layout.hasShardWithoutReplica()
-                      || (scene.losses().mayLose(collection) && !layout.survivesLossOf(List.of())))
-              .isPresent();
-      if (isLost) {
-        scene.losses().giveUp(collection, advice.group());
-      }
-      return isLost;
-    }
-  };
+      "Collection '(\\w+)' has no active replica.*sampo salvage.*restore the collection from a backup"),
+  RESTORE("Collection '(\\w+)' has no active replica.*restore the collection from a backup");
 
   private static final Pattern STRANDED =
       Pattern.compile("only copy of shards of: (.*)\\s.*delete these collections");
@@ -101,7 +33,69 @@ enum StatusAdvice {
   }
 
   /** Returns whether there was something to do. */
-  abstract boolean follow(Scene scene, Machine asked, MatchResult advice);
+  private boolean follow(Scene scene, Machine asked, MatchResult advice) {
+    return switch (this) {
+      case START_MAJORITY -> startStopped(scene);
+      case RESTART_OR_DRAIN ->
+          named(scene, advice).isPresent()
+              ? startStopped(scene)
+              : drain(scene, asked, advice.group(1));
+      case REJOIN_OR_REMOVE -> {
+        var machine = named(scene, advice);
+        if (machine.isEmpty()) {
+          scene.deployment().delete(advice.group(1));
+        } else {
+          machine.get().set(StartFlag.REINIT);
+          machine.get().bootstrapFrom(asked);
+          scene.restart(machine.get());
+        }
+        yield true;
+      }
+      case BALANCE -> run(scene, asked, advice.group(1) + " --mode on").code() == 0;
+      case RESTORE_SET_ASIDE, RESTORE -> {
+        var collection = advice.group(1);
+        boolean isLost =
+            this == RESTORE
+                ? lacksShard(scene, asked, collection)
+                : scene.losses().mayLose(collection);
+        if (isLost) {
+          scene.losses().giveUp(collection, advice.group());
+        }
+        yield isLost;
+      }
+    };
+  }
+
+  private static Optional<Machine> named(Scene scene, MatchResult advice) {
+    return scene.deployment().withId(Long.parseLong(advice.group(2)));
+  }
+
+  private static boolean drain(Scene scene, Machine asked, String command) {
+    var drain = run(scene, asked, command);
+    var stranded = STRANDED.matcher(drain.errors());
+    if (!stranded.find()) {
+      return drain.code() == 0;
+    }
+    Target.COLLECTIONS.stream()
+        .filter(List.of(stranded.group(1).split("\\W+"))::contains)
+        .forEach(collection -> scene.losses().giveUp(collection, drain.toString()));
+    return true;
+  }
+
+  private static Program.Result run(Scene scene, Machine asked, String command) {
+    var result = asked.cli(command + " --yes --timeout 30s");
+    scene.journal().note("sampo %s: %s", command, result);
+    return result;
+  }
+
+  /** A replica that is listed as in sync is only unreachable, and its peer has its own problem. */
+  private static boolean lacksShard(Scene scene, Machine asked, String collection) {
+    return Layout.read(asked, collection)
+        .filter(layout ->
+            layout.hasShardWithoutReplica()
+                || (scene.losses().mayLose(collection) && !layout.survivesLossOf(List.of())))
+        .isPresent();
+  }
 
   /** Follows the first advice in the report that calls for an action, if there is one. */
   static boolean follow(Scene scene, Machine asked, JsonNode report) {
