@@ -31,10 +31,6 @@ final class CatalogDraft {
     this.events = new ArrayList<>(events);
   }
 
-  static RejectedException badRequest(String reason) {
-    return RejectedException.badRequest(reason);
-  }
-
   /** Rejects the command if a check has found an error. */
   static void check(Optional<Rejection> error) {
     if (error.isPresent()) {

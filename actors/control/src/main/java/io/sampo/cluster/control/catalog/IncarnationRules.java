@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
-import static io.sampo.cluster.control.catalog.CatalogDraft.badRequest;
+import static io.sampo.storage.model.RejectedException.badRequest;
 
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
