@@ -4,6 +4,7 @@ import static io.sampo.storage.quantization.BinaryQuantizedBlockEncoder.BLOCK;
 
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A scan of 1-bit codes for a filter that reads payloads. It tests the best row of the best blocks
@@ -135,11 +136,12 @@ final class BestFirstScan implements SegmentSearchStrategy {
             int place = Integer.numberOfTrailingZeros(left);
             if (bounds[place] > hits.boundFloor()) {
               scorer.add(block * BLOCK + place, bounds[place]);
+              open[block] &= ~(1 << place);
             }
           }
         }
       }
-      scorer.flush();
+      scorer.finish(0, open, IntUnaryOperator.identity());
     }
 
     /** Fills {@link #bounds}, and returns the highest. */

@@ -108,8 +108,8 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     for (int code : promising.rows()) {
       if (bounds[code - first] > hits.boundFloor()) {
         scorer.offer(row(code), bounds[code - first]);
+        open[(code - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << code);
       }
-      open[(code - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << code);
     }
     for (int block = 0; block < open.length; block++) {
       for (int left = open[block];
@@ -118,10 +118,11 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
         int i = block * BinaryQuantizedBlockEncoder.BLOCK + Integer.numberOfTrailingZeros(left);
         if (bounds[i] > hits.boundFloor()) {
           scorer.add(row(first + i), bounds[i]);
+          open[block] &= ~(1 << i);
         }
       }
     }
-    scorer.flush();
+    scorer.finish(first, open, this::row);
   }
 
   /** Returns a buffer for {@code rows} bounds. It may hold values from earlier searches. */

@@ -1,8 +1,11 @@
 package io.sampo.storage.search;
 
+import static io.sampo.storage.quantization.BinaryQuantizedBlockEncoder.BLOCK;
+
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +72,7 @@ final class CandidateScorer {
     return scorer.score(row);
   }
 
-  /** Adds a candidate of the filter. Rows must ascend, and end with a {@link #flush}. */
+  /** Adds a candidate of the filter. Rows must ascend, and end with {@link #finish}. */
   void add(int row, float bound) {
     if (hits.floor() == Float.NEGATIVE_INFINITY) {
       // Until the hits are full, no score rules a row out.
@@ -85,7 +88,39 @@ final class CandidateScorer {
     }
   }
 
-  void flush() {
+  /**
+   * Scores the pending rows. If the hits then {@linkplain TopHits#endsInLargeTie end in a large
+   * tie}, also scores the skipped rows that the strict margin does not rule out.
+   *
+   * @param first the first code of the first block
+   * @param skipped the candidates of each block that have been neither offered nor added
+   * @param rowOfCode maps an index in the target's table to its row
+   */
+  void finish(int first, int[] skipped, IntUnaryOperator rowOfCode) {
+    flush();
+    if (!hits.endsInLargeTie() || target.errors() >= SearchPlan.STRICT_ERROR_MARGIN) {
+      return;
+    }
+    var estimator = new BlockEstimator(target.withErrors(SearchPlan.STRICT_ERROR_MARGIN));
+    var strictBounds = new float[BLOCK];
+    for (int block = 0; block < skipped.length; block++) {
+      if (skipped[block] == 0) {
+        continue;
+      }
+      int start = first + block * BLOCK;
+      var _ = estimator.estimate(start, Float.POSITIVE_INFINITY);
+      var _ = estimator.plainBound(strictBounds, 0);
+      for (int left = skipped[block]; left != 0; left &= left - 1) {
+        int place = Integer.numberOfTrailingZeros(left);
+        if (strictBounds[place] > hits.boundFloor()) {
+          add(rowOfCode.applyAsInt(start + place), strictBounds[place]);
+        }
+      }
+    }
+    flush();
+  }
+
+  private void flush() {
     if (fourBits != null) {
       fourBits.scores(pending, count, estimates);
     }

@@ -24,6 +24,10 @@ record CodedSegment(
     long blocks,
     float errors) {
 
+  CodedSegment withErrors(float margin) {
+    return new CodedSegment(query, view, segment, slot, store, plan, table, blocks, margin);
+  }
+
   /** Estimates the cost of a scan, without that of testing the filter. */
   long scanNanos() {
     return SearchCostModel.codes(blocks, store.scoringCostBytes(), query.search().limit());

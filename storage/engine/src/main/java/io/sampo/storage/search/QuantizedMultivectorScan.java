@@ -11,6 +11,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.field.VectorField;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,8 +71,22 @@ record QuantizedMultivectorScan(
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var scored = new BitSet(to - from);
+    scan(from, to, ERROR_MARGIN, scored, hits, tally);
+    if (hits.endsInLargeTie()) {
+      scan(from, to, SearchPlan.STRICT_ERROR_MARGIN, scored, hits, tally);
+    }
+  }
+
+  /**
+   * Scores the rows that a margin of this many standard errors does not rule out.
+   *
+   * @param scored the rows, relative to {@code from}, that are skipped; receives those now scored
+   */
+  private void scan(
+      int from, int to, float margin, BitSet scored, TopHits hits, UsageCounter tally) {
     var matching = new FilterMatchingRows(view, plan, tally);
-    var bounds = new Bounds(vectors.codes().upTo(vectors.first(view.bound())));
+    var bounds = new Bounds(vectors.codes().upTo(vectors.first(view.bound())), margin);
     var highest = new float[to - from];
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
@@ -83,7 +98,7 @@ record QuantizedMultivectorScan(
       }
       int first = vectors.first(row);
       int end = vectors.first(row + 1);
-      if (first < end) {
+      if (first < end && !scored.get(row - from)) {
         highest[row - from] = bounds.of(first, end);
         if (highest[row - from] > promising.floor() && matching.candidateMatches(row)) {
           promising.offer(highest[row - from], row);
@@ -96,6 +111,7 @@ record QuantizedMultivectorScan(
     for (int row : promising.rows()) {
       if (highest[row - from] > hits.boundFloor()) {
         hits.offer(scorer.score(row), segment, row, highest[row - from]);
+        scored.set(row - from);
         compared++;
       }
       highest[row - from] = Float.NEGATIVE_INFINITY;
@@ -104,6 +120,7 @@ record QuantizedMultivectorScan(
       if (highest[row - from] > hits.boundFloor() && matching.candidateMatches(row)) {
         query.deadline().check();
         hits.offer(scorer.score(row), segment, row, highest[row - from]);
+        scored.set(row - from);
         compared++;
       }
     }
@@ -117,6 +134,7 @@ record QuantizedMultivectorScan(
     private final BinaryQuantizedQuery[] parts;
     private final float[] centroidSimilarities;
     private final float[] slacks;
+    private final float margin;
 
     private final MaxSimBound usual;
 
@@ -125,8 +143,9 @@ record QuantizedMultivectorScan(
 
     private int block = -1;
 
-    Bounds(BinaryQuantizedVectorTable table) {
+    Bounds(BinaryQuantizedVectorTable table, float margin) {
       this.table = table;
+      this.margin = margin;
       VectorValue.Multi multi = VectorField.multi(query.vector());
       parts = new BinaryQuantizedQuery[multi.rows()];
       centroidSimilarities = new float[parts.length];
@@ -134,7 +153,7 @@ record QuantizedMultivectorScan(
       usual = new MaxSimBound(parts.length);
       strict = query.minScore() > Float.NEGATIVE_INFINITY ? new MaxSimBound(parts.length) : null;
       // Independent errors partly cancel: their sum grows with the square root of their count.
-      float errors = ERROR_MARGIN / (float) Math.sqrt(parts.length);
+      float errors = margin / (float) Math.sqrt(parts.length);
       for (int i = 0; i < parts.length; i++) {
         int at = i * multi.dimension();
         parts[i] = new BinaryQuantizedQuery(table.space());
@@ -177,7 +196,7 @@ record QuantizedMultivectorScan(
             parts[part], table.memory(), at, centroidSimilarities[part], Float.POSITIVE_INFINITY);
         kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], usual.bounds[part], 0);
         if (strict != null) {
-          float slack = slacks[part] * SearchPlan.STRICT_ERROR_MARGIN / ERROR_MARGIN;
+          float slack = slacks[part] * SearchPlan.STRICT_ERROR_MARGIN / margin;
           kernels.bound(parts[part], table.memory(), errorsAt, slack, strict.bounds[part], 0);
         }
       }

@@ -20,6 +20,9 @@ final class TopHits {
   /** The relative error by which rounding alone can put a bound below its score. */
   private static final float ROUNDING = 1e-5f;
 
+  /** A tie is large once this many different vectors have competed for its last place. */
+  private static final int LARGE_TIE = 8;
+
   private static final long ENTRY_BYTES = Float.BYTES + 2 * Integer.BYTES;
 
   private final List<SegmentView> views;
@@ -41,6 +44,12 @@ final class TopHits {
 
   /** The highest score that rows may have which an approximate search has left out of a tie. */
   private float openTie = Float.NEGATIVE_INFINITY;
+
+  /** The different vectors that scans have offered with the score of the last hit. */
+  private int tiedVectors;
+
+  /** The bound of the latest of them, which its copies share. */
+  private float tiedBound = Float.NaN;
 
   /** Creates a collector without memory accounting, for small limits. */
   TopHits(List<SegmentView> views, int limit, Distance scale, float atLeast) {
@@ -86,6 +95,9 @@ final class TopHits {
   }
 
   private void setFloor(float score) {
+    if (score != floor) {
+      tiedVectors = 0;
+    }
     floor = score;
     float least = exceedingScore < floor ? floor : Math.min(floor, exceededBound);
     boundFloor = Math.nextDown(least - ROUNDING * Math.abs(least));
@@ -145,7 +157,26 @@ final class TopHits {
       exceededBound = exceedingScore < floor ? bound : Math.min(exceededBound, bound);
       exceedingScore = Math.max(exceedingScore, score);
     }
+    if (bound != tiedBound && tiesWithLastHit(score)) {
+      tiedBound = bound;
+      tiedVectors++;
+    }
     offer(score, segment, row);
+  }
+
+  private boolean tiesWithLastHit(float score) {
+    return size == limit
+        && score >= floor
+        && SimilarityToScoreConverter.lowestEqual(scale, score) == floor;
+  }
+
+  /**
+   * Returns true if scans have found many different vectors that tie with the last hit. Each is as
+   * likely to be missed as a last hit, and one miss shifts all later pages, so a scan must then
+   * apply the strict margin. Copies of one vector do not count, because they are found together.
+   */
+  boolean endsInLargeTie() {
+    return tiedVectors >= LARGE_TIE;
   }
 
   /** Adds the best accepted ones of {@code count} ascending rows that have the same score. */

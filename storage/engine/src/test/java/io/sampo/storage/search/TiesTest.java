@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -143,6 +144,39 @@ class TiesTest {
       }
     }
     assertTiesContinue();
+  }
+
+  /** Every row of such a tie is a last hit, of which the usual margin misses one in 160. */
+  @ParameterizedTest
+  @CsvSource({
+    "ORDINARY EUCLID 1500 SIGNS, BINARY_SCAN, ALL",
+    "ORDINARY DOT 1500 SIGNS, PACKED_SCAN, INDEXED_HALF",
+    "ORDINARY DOT 1500 SIGNS, BEST_FIRST_SCAN, UNINDEXED_HALF",
+    "ORDINARY DOT 900 SIGNS MULTIVECTOR, MULTIVECTOR_SCAN, ALL"
+  })
+  void aScanOfCodesMissesNoneOfManyDifferentVectorsThatTie(
+      String description, ForcedPlan plan, Selection selection) {
+    try (var shard = open(description)) {
+      var scan = new StrategySearch(shard, selection, plan.params(null), plan.policy());
+      var exactPlan = ForcedPlan.EXACT_SCAN;
+      var exact = new StrategySearch(shard, selection, exactPlan.params(null), exactPlan.policy());
+      for (int axis = 0; axis < 64; axis++) {
+        // Hundreds of points have the best score.
+        var values = new float[64];
+        values[axis] = 1;
+        VectorValue query =
+            plan == ForcedPlan.MULTIVECTOR_SCAN
+                ? new VectorValue.Multi(values, values.length)
+                : new VectorValue.Dense(values);
+        var probe = new Probe(query, LONGEST, new double[0]);
+        // Packed codes and those of multivectors are made only once searches have asked for them.
+        assertThat(IntStream.range(0, 1000).anyMatch(_ -> plan.isIn(scan.plan(probe)))).isTrue();
+
+        assertThat(scan.run(probe, null).ids())
+            .as("axis %d", axis)
+            .isEqualTo(exact.run(probe, null).ids());
+      }
+    }
   }
 
   /** Otherwise copies in different segments tie on one page, but not on one with another plan. */
@@ -329,6 +363,22 @@ class TiesTest {
       hits.offer(-farther, 0, 2);
 
       assertThat(hits.row(0)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void onlyDifferentVectorsWithTheLastScoreMakeALargeTie() {
+    try (var shard = open("ORDINARY DOT 50")) {
+      var hits = new TopHits(shard.view().seen(), 1, Distance.DOT, Float.NEGATIVE_INFINITY);
+
+      IntStream.range(0, 20).forEach(row -> hits.offer(5, 0, row, 6));
+      assertThat(hits.endsInLargeTie()).as("copies, which have one bound").isFalse();
+
+      IntStream.range(20, 40).forEach(row -> hits.offer(5, 0, row, row));
+      assertThat(hits.endsInLargeTie()).as("different vectors").isTrue();
+
+      hits.offer(7, 0, 40, 8);
+      assertThat(hits.endsInLargeTie()).as("after a better hit").isFalse();
     }
   }
 
