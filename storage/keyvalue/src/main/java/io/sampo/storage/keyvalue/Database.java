@@ -33,8 +33,14 @@ final class Database implements AutoCloseable {
   /** The native library extends its log with holes of up to this size, and maps them. */
   private static final int MAPPING_BYTES = 1 << 20;
 
-  /** An upper bound for the type, the lengths and the headers that a change adds to the log. */
-  private static final int CHANGE_OVERHEAD_BYTES = 64;
+  /** An upper bound for the type and the two lengths that a change adds to the log. */
+  private static final long CHANGE_OVERHEAD_BYTES = 11;
+
+  /** An upper bound for the headers and the padding of a batch, and for its stamp. */
+  private static final int BATCH_OVERHEAD_BYTES = 72;
+
+  /** Each further block of 32 KiB that a batch reaches adds a header of 7 bytes. */
+  private static final int BYTES_PER_HEADER_BYTE = 4096;
 
   private static final int PROBE_BYTES = 64 << 10;
 
@@ -46,7 +52,13 @@ final class Database implements AutoCloseable {
   private @Nullable Path mappedLog;
 
   private long mappedBytes;
+
+  /** The end of the blocks that were reserved since the library last extended the log. */
+  private long reservedBytes;
+
+  // The end of the log's last record lies between these two.
   private long writtenBytes;
+  private long maxLoggedBytes;
 
   private Database(Disk disk, Path folder, boolean isNative, int writeBufferBytes) {
     this.disk = disk;
@@ -106,16 +118,29 @@ final class Database implements AutoCloseable {
     return value;
   }
 
-  /** Throws if the mapped end of the log is missing or unreadable. Call it before a write. */
-  void probe() {
+  /**
+   * Throws if the log is shorter than its mapping, or unreadable where the library will put a
+   * batch. Call it before that batch is written.
+   */
+  void probe(List<KeyValueBatch.Change> changes) {
     if (mappedLog != null) {
+      long endBytes = Math.min(mappedBytes, maxLoggedBytes + maxLogBytes(changes));
       try (var log = disk.open(mappedLog)) {
-        var buffer = ByteBuffer.allocate(PROBE_BYTES);
-        for (long at = writtenBytes; at < mappedBytes; at += PROBE_BYTES) {
-          log.read(buffer.clear().limit((int) Math.min(PROBE_BYTES, mappedBytes - at)), at);
+        if (log.size() < mappedBytes) {
+          throw StorageException.corrupt(mappedLog, log.size(), "the file was truncated");
+        }
+        var buffer = ByteBuffer.allocate(Math.clamp(endBytes - writtenBytes, 0, PROBE_BYTES));
+        for (long at = writtenBytes; at < endBytes; at += PROBE_BYTES) {
+          log.read(buffer.clear().limit((int) Math.min(PROBE_BYTES, endBytes - at)), at);
         }
       }
     }
+  }
+
+  /** Returns an upper bound for what a batch adds to the log, with or without its stamp. */
+  static long maxLogBytes(List<KeyValueBatch.Change> changes) {
+    long bytes = KeyValueBatch.sizeBytes(changes) + CHANGE_OVERHEAD_BYTES * changes.size();
+    return bytes + bytes / BYTES_PER_HEADER_BYTE + BATCH_OVERHEAD_BYTES;
   }
 
   /** Writes a batch atomically and durably. */
@@ -138,20 +163,22 @@ final class Database implements AutoCloseable {
       throw StorageException.ofLevelDb(folder, e);
     }
     writtenBytes += KeyValueBatch.sizeBytes(changes);
-    if (mappedLog != null) {
-      mappedBytes = Math.max(mappedBytes, ImmutableFileOperations.size(mappedLog));
+    maxLoggedBytes += maxLogBytes(changes);
+    long sizeBytes = mappedLog == null ? 0 : ImmutableFileOperations.size(mappedLog);
+    if (sizeBytes > mappedBytes) {
+      mappedBytes = sizeBytes;
+      reservedBytes = 0;
     }
   }
 
-  /** Covers all that the library can have mapped after a batch. The factor is for block headers. */
+  /** Covers all that the library can have mapped after a batch. */
   private void reserveLog(List<KeyValueBatch.Change> changes) {
-    if (mappedLog != null) {
-      long batchBytes =
-          2 * KeyValueBatch.sizeBytes(changes) + (long) CHANGE_OVERHEAD_BYTES * changes.size();
-      long endBytes = mappedBytes + batchBytes + MAPPING_BYTES;
+    long endBytes = mappedBytes + maxLogBytes(changes) + MAPPING_BYTES;
+    if (mappedLog != null && endBytes > reservedBytes) {
       if (!Preallocation.reserve(mappedLog, writtenBytes, endBytes - writtenBytes)) {
         throw new StorageException(new StorageFailure.DiskFull(mappedLog, 0));
       }
+      reservedBytes = endBytes;
     }
   }
 

@@ -132,7 +132,7 @@ public final class LevelDbStore implements KeyValueStore {
     }
     try {
       var list = changes.list();
-      prepareFor(2 * KeyValueBatch.sizeBytes(list));
+      prepareFor(list);
       append(list);
     } catch (RuntimeException e) {
       failure = e;
@@ -140,19 +140,19 @@ public final class LevelDbStore implements KeyValueStore {
     }
   }
 
-  private void prepareFor(long bytes) {
+  private void prepareFor(List<KeyValueBatch.Change> changes) {
     var open = database();
-    recovery.space().requireForWrite(bytes);
+    recovery.space().requireForWrite(2 * KeyValueBatch.sizeBytes(changes));
     boolean needsCompaction = open.writtenBytes() > REOPEN_BYTES + checksums.sizeBytes() / 2;
     boolean needsConversion = open.isNative() && !recovery.space().allowsNative(0);
-    if (needsCompaction || needsConversion || !canAppend(open)) {
+    if (needsCompaction || needsConversion || !canAppend(open, changes)) {
       reopen();
     }
   }
 
-  private boolean canAppend(Database open) {
+  private boolean canAppend(Database open, List<KeyValueBatch.Change> changes) {
     try {
-      open.probe();
+      open.probe(changes);
       return folder.mirror().sizeBytes() == mirrorBytes;
     } catch (StorageException e) {
       LOG.debug("Reopening {} before a write", folder.path(), e);

@@ -98,6 +98,43 @@ class LevelDbStoreTest {
 
   @ParameterizedTest
   @MethodSource(TestStores.LIBRARIES)
+  void aSmallWriteReadsAtMostOnceHoweverLongTheLogIs(boolean nativeWorks) {
+    var reads = new AtomicLong();
+    var disk = TestStores.watchedDisk((call, _) -> reads.addAndGet(call.equals("read") ? 1 : 0));
+    try (var store = new TestStores().open(disk, temp.resolve("store"), nativeWorks)) {
+      store.write(new KeyValueBatch().put(bytes("large"), new byte[1 << 20]), true);
+      reads.set(0);
+
+      store.write(new KeyValueBatch().put(bytes("small"), bytes("1")), true);
+
+      assertThat(reads).hasValueLessThanOrEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(TestStores.LIBRARIES)
+  void noBatchTakesMoreOfTheLogThanIsProbedAndReserved(boolean nativeWorks) {
+    var random = new Random(1);
+    var files = new StoreFolder(LocalDisk.INSTANCE, temp.resolve("store"));
+    try (var store = open(nativeWorks)) {
+      long endBytes = 0;
+      for (int i = 0; i < 40; i++) {
+        var batch = new KeyValueBatch();
+        for (int left = random.nextInt(4); left > 0; left--) {
+          batch.put(bytes("key " + left), new byte[random.nextInt(1 << random.nextInt(19))]);
+        }
+        long limitBytes = endBytes + Database.maxLogBytes(batch.list());
+
+        store.write(batch, true);
+
+        endBytes = new StoreCopy(files.database()).end().offsetBytes();
+        assertThat(endBytes).isLessThanOrEqualTo(limitBytes);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(TestStores.LIBRARIES)
   void manyWritesKeepTheFilesSmall(boolean nativeWorks) throws IOException {
     var random = new Random(1);
     var model = new TreeMap<String, byte[]>();
