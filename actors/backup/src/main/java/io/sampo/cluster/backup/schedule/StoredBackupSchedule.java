@@ -67,9 +67,7 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
 
   /** Returns all schedules, sorted by name. */
   static List<StoredBackupSchedule> all(CatalogState state) {
-    return state.keys().keySet().stream()
-        .filter(key -> key.startsWith(DEFINITIONS))
-        .sorted()
+    return state.keysBelow(DEFINITIONS).keySet().stream()
         .flatMap(key -> find(state, key.substring(DEFINITIONS.length())).stream())
         .toList();
   }
