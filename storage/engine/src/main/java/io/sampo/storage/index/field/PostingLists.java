@@ -34,7 +34,7 @@ final class PostingLists implements PostingListReader {
   private @Nullable RoaringBitmap[] bitmaps = new RoaringBitmap[16];
   private int terms;
 
-  /** Keeps the JIT from removing the reads of {@link #addAll}. */
+  // The field is never read. It keeps the JIT from removing the reads of addAll.
   @SuppressWarnings("UnusedVariable")
   private int prefetched;
 
