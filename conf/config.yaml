@@ -293,7 +293,7 @@ storage:
     vacuum_min_vector_number: 1000
     # Target number of segments per shard. 0 means half the number of CPUs, from 2 to 8.
     default_segment_number: 0
-    # Maximum size of a merged segment. If unset, it grows with the CPUs and the memory.
+    # Maximum size of a merged segment. If unset, 2 to 4 GB by the CPUs, but at most the heap.
     max_segment_size_kb: null
     # Only reported in collection info: vectors are always memory-mapped.
     memmap_threshold_kb: null

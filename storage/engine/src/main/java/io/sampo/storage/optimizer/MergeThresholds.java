@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param vacuumRows minimum rows for a vacuum, unless the deleted rows take megabytes
  * @param targetSegments segment count above which segments are merged
  * @param maxSegmentBytes maximum size of a merged segment
- * @param maxSegmentRows maximum rows of a merged segment, so that its graph build fits in the heap
+ * @param maxSegmentRows maximum rows of a merged segment, so that its graph build fits in memory
  * @param indexingBytes unindexed vector bytes at which a graph is built; 0 disables indexing
  */
 public record MergeThresholds(
@@ -31,36 +31,36 @@ public record MergeThresholds(
   private static final int MAX_THREADS = 16;
 
   /**
-   * The default maximum segment size with few processors and enough memory, in KB. A search of one
-   * graph costs about half as much as a search of its two halves.
+   * The default maximum segment size with few processors, in KB. A search of one graph costs about
+   * half as much as a search of its two halves.
    */
   private static final long LARGE_SIZE = 2_048_000;
+
+  /** A row counts as at least this size, because its links outweigh a short vector in a build. */
+  private static final long MIN_ROW_BYTES = 1024;
 
   /**
    * Derives the thresholds from the optimizer settings.
    *
    * @param processors the CPU count, which scales the default segment count and size
    * @param heapBytes the heap limit, which stands for the machine's memory: a graph build reads its
-   *     segment at random, so the segment must fit in the page cache
+   *     segment and its links at random, so it hardly advances unless they fit in the page cache
    */
   public static MergeThresholds of(
       OptimizersConfig config, int processors, long heapBytes, long maxSegmentRows) {
     var filled = config.over(OptimizersConfig.DEFAULTS);
     var target = orElse(filled.defaultSegmentNumber(), 0);
-    var maxSize =
-        orElse(
-            filled.maxSegmentSize(),
-            Math.max(
-                Math.clamp(processors, 1, MAX_THREADS) * SIZE_PER_THREAD,
-                Math.min(LARGE_SIZE, heapBytes / KILO)));
+    long preferredSize = Math.max(LARGE_SIZE, Math.min(processors, MAX_THREADS) * SIZE_PER_THREAD);
+    long maxBytes =
+        bytes(orElse(filled.maxSegmentSize(), Math.min(preferredSize, heapBytes / KILO)));
     return new MergeThresholds(
         !(filled.maxOptimizationThreads() instanceof OptimizationThreads.Fixed(var threads))
             || threads > 0,
         filled.deletedThreshold() == null ? 1 : filled.deletedThreshold(),
         orElse(filled.vacuumMinVectorNumber(), 0),
         target == 0 ? Math.clamp(processors / 2, 2, 8) : (int) Math.min(target, Integer.MAX_VALUE),
-        bytes(maxSize),
-        maxSegmentRows,
+        maxBytes,
+        Math.min(maxSegmentRows, Math.max(maxBytes, heapBytes) / MIN_ROW_BYTES),
         bytes(orElse(filled.indexingThreshold(), 0)));
   }
 

@@ -17,9 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MergePolicyTest {
   private static final long MB = 1 << 20;
 
+  private static final long LARGE_HEAP = 8L << 30;
+
   /** Thresholds with a target of 2 segments and a maximum segment size of 500 MB. */
   private static final MergeThresholds TWO =
-      MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 0, Long.MAX_VALUE);
+      MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 512_000L * 1024, 1 << 18);
 
   private static MergeCandidateStats sealed(int number, int rows, int dead, long bytes) {
     return withoutUpdates(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
@@ -40,11 +42,14 @@ class MergePolicyTest {
   void thresholdsFollowTheMachineWhereTheUserSaysNothing() {
     assertThat(TWO)
         .isEqualTo(
-            new MergeThresholds(
-                true, 0.2, 1000, 2, 2 * 256_000L * 1024, Long.MAX_VALUE, 10_000L * 1024));
-    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, 0, Long.MAX_VALUE).targetSegments())
+            new MergeThresholds(true, 0.2, 1000, 2, 512_000L * 1024, 1 << 18, 10_000L * 1024));
+    assertThat(
+            MergeThresholds.of(OptimizersConfig.UNSET, 64, LARGE_HEAP, Long.MAX_VALUE)
+                .targetSegments())
         .isEqualTo(8);
-    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, 0, Long.MAX_VALUE).maxSegmentBytes())
+    assertThat(
+            MergeThresholds.of(OptimizersConfig.UNSET, 64, LARGE_HEAP, Long.MAX_VALUE)
+                .maxSegmentBytes())
         .isEqualTo(16 * 256_000L * 1024);
   }
 
@@ -87,9 +92,18 @@ class MergePolicyTest {
 
   @Test
   void mergesLargerSegmentsWithMoreMemory() {
-    assertThat(maxSegmentBytes(128L << 20)).isEqualTo(2 * 256_000L * 1024);
+    assertThat(maxSegmentBytes(192L << 20)).isEqualTo(192L << 20);
     assertThat(maxSegmentBytes(1L << 30)).isEqualTo(1L << 30);
     assertThat(maxSegmentBytes(8L << 30)).isEqualTo(2_048_000L * 1024);
+  }
+
+  @Test
+  void aSmallNodeMergesOnlyWhatItCanIndexInMemory() {
+    var small = MergeThresholds.of(OptimizersConfig.UNSET, 64, 192L << 20, Long.MAX_VALUE);
+
+    assertThat(small.allows(100 * MB, 100_000)).isTrue();
+    assertThat(small.allows(400 * MB, 100_000)).as("long vectors").isFalse();
+    assertThat(small.allows(100 * MB, 400_000)).as("many short vectors").isFalse();
   }
 
   private static long maxSegmentBytes(long heapBytes) {
@@ -194,7 +208,7 @@ class MergePolicyTest {
 
   @Test
   void noMergeHasMoreRowsThanAGraphBuildCanHold() {
-    var small = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 0, 20_000);
+    var small = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, LARGE_HEAP, 20_000);
     var unindexed =
         IntStream.range(0, 3)
             .mapToObj(n -> withoutUpdates(n, false, 9000, 0, 20 * MB, 0, 20 * MB, false));
