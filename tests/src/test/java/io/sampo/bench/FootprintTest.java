@@ -75,6 +75,7 @@ class FootprintTest {
         "tokens",
         "learned_sparse",
         "datatypes",
+        "chores",
         "tiny"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {
