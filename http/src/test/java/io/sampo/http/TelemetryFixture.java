@@ -67,6 +67,15 @@ import org.jspecify.annotations.Nullable;
 public final class TelemetryFixture {
   public static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
   public static final PeerId SELF = new PeerId(11);
+  public static final ProcessTelemetry PROCESS =
+      new ProcessTelemetry(
+          OptionalLong.of(40),
+          OptionalLong.of(500),
+          OptionalLong.empty(),
+          OptionalLong.of(60),
+          OptionalLong.of(1024),
+          OptionalLong.of(7),
+          OptionalLong.of(8));
   private static final PeerId OTHER = new PeerId(22);
   private static final PeerId THIRD = new PeerId(33);
 
@@ -110,15 +119,7 @@ public final class TelemetryFixture {
               Map.of(),
               rest.responses("things"::equals),
               grpc.responses("things"::equals),
-              new ProcessTelemetry(
-                  new ProcessTelemetry.Memory(5, 4, 3, 2, 1),
-                  OptionalLong.of(40),
-                  OptionalLong.of(500),
-                  OptionalLong.empty(),
-                  OptionalLong.of(60),
-                  OptionalLong.of(1024),
-                  OptionalLong.of(7),
-                  OptionalLong.of(8)),
+              new ProcessTelemetry.Memory(5, 4, 3, 2, 1),
               new HostTelemetry(
                   "debian",
                   "12",
@@ -131,6 +132,11 @@ public final class TelemetryFixture {
               new QuotaStatus(
                   new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
               OptionalLong.of(4096)));
+    }
+
+    @Override
+    public ProcessTelemetry readProcess() {
+      return PROCESS;
     }
 
     @Override

@@ -309,6 +309,7 @@ final class ModuleSettingsFactory {
             settings.config().path(StorageKeys.SNAPSHOTS_PATH),
             Version.SAMPO,
             Version.commit());
+    var processReader = new ProcessTelemetryReader();
     return new NodeTelemetry(
         new StaticNodeInfo(
             UUID.randomUUID(),
@@ -321,7 +322,8 @@ final class ModuleSettingsFactory {
         node.cluster(),
         new ResponseMetricsRecorder(clock, profiler, history),
         new ResponseMetricsRecorder(clock, profiler, history),
-        new ProcessTelemetryReader(),
+        processReader::memory,
+        processReader,
         new HostTelemetryReader(settings.storagePath()),
         node.upkeep().quotas()::status,
         audit::bytes,

@@ -73,7 +73,8 @@ final class FullScrape {
     var _ = new TraceMetrics(registry.instruments());
     new MemoryMetrics(registry.instruments(), MemoryBudget.unlimited()).refresh();
     new InferenceMetrics(registry.instruments()).register("local");
-    return NodeMetricsRenderer.of(view, names, false, "")
+    var process = new ProcessTelemetry(ONE, ONE, ONE, ONE, ONE, ONE, ONE);
+    return NodeMetricsRenderer.of(view, process, names, false, "")
         + registry.text(
             new ProcessMetrics(folder, folder, Version.SAMPO, Version.commit()),
             health(),
@@ -116,8 +117,7 @@ final class FullScrape {
         Map.of(),
         responses,
         responses,
-        new ProcessTelemetry(
-            new ProcessTelemetry.Memory(1, 1, 1, 1, 1), ONE, ONE, ONE, ONE, ONE, ONE, ONE),
+        new ProcessTelemetry.Memory(1, 1, 1, 1, 1),
         new HostTelemetry("", "", HostTelemetry.ContainerRuntime.NONE, 1, ONE, ONE, "", true),
         new QuotaStatus(new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
         ONE);

@@ -40,7 +40,11 @@ public final class NodeMetricsRenderer {
    * @param prefix prefix of all metric names
    */
   public static String of(
-      View view, TelemetryAnonymizationMode anonymity, boolean perCollection, String prefix) {
+      View view,
+      ProcessTelemetry process,
+      TelemetryAnonymizationMode anonymity,
+      boolean perCollection,
+      String prefix) {
     var metrics = new NodeMetricsRenderer(view, anonymity, prefix);
     metrics.node();
     metrics.points();
@@ -50,7 +54,7 @@ public final class NodeMetricsRenderer {
     metrics.cluster();
     metrics.responses(perCollection);
     metrics.usage();
-    metrics.process();
+    metrics.process(process);
     return metrics.out.text();
   }
 
@@ -242,9 +246,8 @@ public final class NodeMetricsRenderer {
     sums(family, local -> figure.applyAsLong(local.stats().usage()));
   }
 
-  private void process() {
-    ProcessTelemetry process = view.process();
-    var memory = process.memory();
+  private void process(ProcessTelemetry process) {
+    var memory = view.memory();
     out.gauge("memory_active_bytes", "Heap, non-heap and direct memory that the JVM has committed.")
         .sample(memory.active());
     out.gauge("memory_allocated_bytes", "Heap, non-heap and direct memory in use.")

@@ -46,12 +46,13 @@ public record TelemetryRoutes(TelemetryApi telemetry, String prefix) {
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     return telemetry
         .view(true, timeout(call))
-        .thenCompose(view ->
-            telemetry
-                .own(view, anonymity)
-                .thenApply(own ->
-                    new RestResponse.Text(
-                        200,
-                        NodeMetricsRenderer.of(view, anonymity, perCollection, prefix) + own)));
+        .thenCompose(view -> {
+          var text =
+              NodeMetricsRenderer.of(
+                  view, telemetry.readProcess(), anonymity, perCollection, prefix);
+          return telemetry
+              .own(view, anonymity)
+              .thenApply(own -> new RestResponse.Text(200, text + own));
+        });
   }
 }

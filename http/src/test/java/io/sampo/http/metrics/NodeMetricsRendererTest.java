@@ -93,7 +93,8 @@ class NodeMetricsRendererTest {
   }
 
   private static List<String> lines(TelemetryAnonymizationMode anonymity, boolean perCollection) {
-    return NodeMetricsRenderer.of(TelemetryFixture.view(), anonymity, perCollection, "")
+    return NodeMetricsRenderer.of(
+            TelemetryFixture.view(), TelemetryFixture.PROCESS, anonymity, perCollection, "")
         .lines()
         .toList();
   }

@@ -9,11 +9,14 @@ import kamon.util.Clock;
  * overrides in {@code application.conf}.
  */
 public final class KamonConfig {
+  /** Shared, because a new clock calibrates itself in a loop, and each scrape has a registry. */
+  private static final Clock CLOCK = new Clock.Anchored();
+
   private KamonConfig() {}
 
   /** Creates an empty registry without a scheduler, so that it runs no background tasks. */
   public static MetricRegistry registry() {
-    return new MetricRegistry(PekkoConfig.base(), new Clock.Anchored());
+    return new MetricRegistry(PekkoConfig.base(), CLOCK);
   }
 
   /** Returns the Prometheus output settings, such as histogram buckets. */

@@ -2,6 +2,7 @@ package io.sampo.node.metrics;
 
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
+import com.sun.management.OperatingSystemMXBean;
 import io.sampo.storage.io.Unmapper;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.MetricBuilding;
@@ -47,10 +49,9 @@ public record ProcessMetrics(Path storage, Path snapshots, String version, Strin
                 "sampo_cpu_seconds_total",
                 "User and system CPU time of the process.",
                 MeasurementUnit.time().milliseconds());
-    ProcessHandle.current()
-        .info()
-        .totalCpuDuration()
-        .ifPresent(time -> cpu.withoutTags().increment(time.toMillis()));
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+      cpu.withoutTags().increment(TimeUnit.NANOSECONDS.toMillis(system.getProcessCpuTime()));
+    }
   }
 
   private static void heap(Gauges node) {

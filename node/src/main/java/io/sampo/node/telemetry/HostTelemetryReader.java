@@ -2,19 +2,18 @@ package io.sampo.node.telemetry;
 
 import io.sampo.cluster.api.monitoring.HostTelemetry;
 import io.sampo.cluster.api.monitoring.HostTelemetry.ContainerRuntime;
-import java.io.IOException;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Reads information about the host for telemetry, without caching. Thread-safe. */
+/** Reads information about the host for telemetry. Thread-safe. */
 public final class HostTelemetryReader implements Supplier<HostTelemetry> {
   private static final long BYTES_PER_KIB = 1024;
 
@@ -25,6 +24,9 @@ public final class HostTelemetryReader implements Supplier<HostTelemetry> {
   private final LinuxSystemFileReader files;
   private final Path storage;
   private final Map<String, String> environment;
+
+  /** Empty until the first request. Linux builds {@code /proc/cpuinfo} anew for each reader. */
+  private volatile Optional<String> cpuFlags = Optional.empty();
 
   /** Creates a reader that reports the size of the disk that holds {@code storage}. */
   public HostTelemetryReader(Path storage) {
@@ -46,7 +48,7 @@ public final class HostTelemetryReader implements Supplier<HostTelemetry> {
         Runtime.getRuntime().availableProcessors(),
         files.number("proc/meminfo", "MemTotal", ":"),
         diskKib(),
-        flags(),
+        cpuFlags.orElseGet(this::readFlags),
         ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN));
   }
 
@@ -68,24 +70,24 @@ public final class HostTelemetryReader implements Supplier<HostTelemetry> {
   }
 
   private OptionalLong diskKib() {
-    try {
-      return OptionalLong.of(Files.getFileStore(storage).getTotalSpace() / BYTES_PER_KIB);
-    } catch (IOException _) {
-      return OptionalLong.empty();
-    }
+    // Unlike a FileStore, a File does not search the table of mounts.
+    long bytes = storage.toFile().getTotalSpace();
+    return bytes == 0 ? OptionalLong.empty() : OptionalLong.of(bytes / BYTES_PER_KIB);
   }
 
   /**
    * Returns the relevant CPU features, which {@code /proc/cpuinfo} lists under "flags" on x86 and
    * "Features" on ARM.
    */
-  private String flags() {
+  private String readFlags() {
     var known =
         files
             .value("proc/cpuinfo", "flags", ":")
             .or(() -> files.value("proc/cpuinfo", "Features", ":"))
             .map(text -> Set.of(text.split("\\s+")))
             .orElse(Set.of());
-    return FLAGS.stream().filter(known::contains).collect(Collectors.joining(","));
+    var flags = FLAGS.stream().filter(known::contains).collect(Collectors.joining(","));
+    cpuFlags = Optional.of(flags);
+    return flags;
   }
 }

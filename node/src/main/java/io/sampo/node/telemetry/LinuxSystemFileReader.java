@@ -1,7 +1,6 @@
 package io.sampo.node.telemetry;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +14,8 @@ import java.util.OptionalLong;
  * @param root {@code /} outside tests
  */
 public record LinuxSystemFileReader(Path root) {
+  /** The most that one read of a file in {@code /proc} usually returns. */
+  private static final int PAGE_BYTES = 4096;
 
   /** Returns the lines of a file, or none if it cannot be read. */
   List<String> lines(String path) {
@@ -63,17 +64,24 @@ public record LinuxSystemFileReader(Path root) {
 
   /** Returns the number of lines of a file, if it can be read. */
   OptionalLong lineCount(String path) {
-    var lines = lines(path);
-    return lines.isEmpty() ? OptionalLong.empty() : OptionalLong.of(lines.size());
+    long count = 0;
+    var buffer = new byte[PAGE_BYTES];
+    try (var in = Files.newInputStream(root.resolve(path))) {
+      for (int size = in.read(buffer); size >= 0; size = in.read(buffer)) {
+        for (int i = 0; i < size; i++) {
+          count += buffer[i] == '\n' ? 1 : 0;
+        }
+      }
+      return OptionalLong.of(count);
+    } catch (IOException _) {
+      return OptionalLong.empty();
+    }
   }
 
   /** Returns the number of entries in a directory. */
   OptionalLong fileCount(String path) {
-    try (var files = Files.list(root.resolve(path))) {
-      return OptionalLong.of(files.count());
-    } catch (IOException | UncheckedIOException _) {
-      return OptionalLong.empty();
-    }
+    var names = root.resolve(path).toFile().list();
+    return names == null ? OptionalLong.empty() : OptionalLong.of(names.length);
   }
 
   boolean exists(String path) {

@@ -32,7 +32,6 @@ public final class ProcessTelemetryReader implements Supplier<ProcessTelemetry> 
   public ProcessTelemetry get() {
     var faults = faults();
     return new ProcessTelemetry(
-        memory(),
         files.number("proc/self/status", "Threads", ":"),
         files.lineCount("proc/self/maps"),
         files.maxMappings(),
@@ -58,7 +57,7 @@ public final class ProcessTelemetryReader implements Supplier<ProcessTelemetry> 
     return at < fields.size() ? LinuxSystemFileReader.number(fields.get(at)) : OptionalLong.empty();
   }
 
-  private ProcessTelemetry.Memory memory() {
+  public ProcessTelemetry.Memory memory() {
     var beans = ManagementFactory.getMemoryMXBean();
     var heap = beans.getHeapMemoryUsage();
     var other = beans.getNonHeapMemoryUsage();

@@ -23,9 +23,10 @@ class ProcessTelemetryReaderTest {
         "proc/self/limits",
         "Limit  Soft Limit  Hard Limit  Units\nMax open files            20000   40000   files\n");
 
-    var process = new ProcessTelemetryReader(root).get();
+    var reader = new ProcessTelemetryReader(root);
+    var process = reader.get();
 
-    assertThat(process.memory().resident()).isEqualTo(2048 * 1024);
+    assertThat(reader.memory().resident()).isEqualTo(2048 * 1024);
     assertThat(process.threads()).hasValue(41);
     assertThat(process.minorFaults()).hasValue(5341);
     assertThat(process.majorFaults()).hasValue(26);
@@ -37,13 +38,15 @@ class ProcessTelemetryReaderTest {
 
   @Test
   void omitsUnavailableValues() {
-    var process = new ProcessTelemetryReader(root).get();
+    var reader = new ProcessTelemetryReader(root);
+    var process = reader.get();
     assertThat(process.threads()).isEmpty();
     assertThat(process.openFiles()).isEmpty();
     assertThat(process.minorFaults()).isEmpty();
-    assertThat(process.memory().resident()).isZero();
-    assertThat(process.memory().allocated()).isPositive();
-    assertThat(process.memory().active()).isGreaterThanOrEqualTo(process.memory().allocated());
+    var memory = reader.memory();
+    assertThat(memory.resident()).isZero();
+    assertThat(memory.allocated()).isPositive();
+    assertThat(memory.active()).isGreaterThanOrEqualTo(memory.allocated());
   }
 
   @Test

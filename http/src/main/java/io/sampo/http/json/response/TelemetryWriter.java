@@ -246,7 +246,7 @@ public record TelemetryWriter(
   }
 
   private void memory(JsonObjectWriter members) throws IOException {
-    var memory = view.process().memory();
+    var memory = view.memory();
     members
         .field("active_bytes", memory.active())
         .field("allocated_bytes", memory.allocated())

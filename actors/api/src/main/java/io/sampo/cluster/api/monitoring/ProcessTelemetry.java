@@ -3,8 +3,8 @@ package io.sampo.cluster.api.monitoring;
 import java.util.OptionalLong;
 
 /**
- * Process statistics from the operating system and the JVM. Values that the platform does not
- * provide are empty.
+ * Process statistics from the operating system. Values that the platform does not provide are
+ * empty.
  *
  * @param openMaps the number of memory mappings
  * @param maxMaps the limit on memory mappings
@@ -12,7 +12,6 @@ import java.util.OptionalLong;
  * @param majorFaults page faults that required disk IO
  */
 public record ProcessTelemetry(
-    Memory memory,
     OptionalLong threads,
     OptionalLong openMaps,
     OptionalLong maxMaps,

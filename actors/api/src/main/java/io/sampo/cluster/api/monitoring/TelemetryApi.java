@@ -30,7 +30,7 @@ public interface TelemetryApi {
       Map<String, String> metadata,
       ResponseStats rest,
       ResponseStats grpc,
-      ProcessTelemetry process,
+      ProcessTelemetry.Memory memory,
       HostTelemetry host,
       QuotaStatus quotas,
       OptionalLong auditBytes) {
@@ -49,7 +49,7 @@ public interface TelemetryApi {
           metadata,
           rest,
           grpc,
-          process,
+          memory,
           host,
           quotas,
           auditBytes);
@@ -69,6 +69,9 @@ public interface TelemetryApi {
    * @param timeout fails with {@code Timeout} after this; {@code null} means one minute
    */
   CompletionStage<View> view(boolean withCollections, @Nullable Duration timeout);
+
+  /** Reads the counts of the process. That takes time per mapping and file, so no view has them. */
+  ProcessTelemetry readProcess();
 
   /** Returns the current Sampo-specific metrics in Prometheus text format. */
   CompletionStage<String> own(View view, TelemetryAnonymizationMode anonymity);

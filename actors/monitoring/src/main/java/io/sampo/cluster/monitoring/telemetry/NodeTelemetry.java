@@ -40,6 +40,7 @@ public record NodeTelemetry(
     ClusterApi cluster,
     ResponseMetricsRecorder rest,
     ResponseMetricsRecorder grpc,
+    Supplier<ProcessTelemetry.Memory> memory,
     Supplier<ProcessTelemetry> process,
     Supplier<HostTelemetry> host,
     Supplier<QuotaStatus> quotas,
@@ -47,6 +48,11 @@ public record NodeTelemetry(
     BiFunction<List<CollectionTelemetry>, TelemetryAnonymizationMode, CompletionStage<String>> own)
     implements TelemetryApi {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+  @Override
+  public ProcessTelemetry readProcess() {
+    return process.get();
+  }
 
   @Override
   public CompletionStage<String> own(View view, TelemetryAnonymizationMode anonymity) {
@@ -81,7 +87,7 @@ public record NodeTelemetry(
         facts.config().get(ClusterKeys.ENABLED) ? metadata() : Map.of(),
         rest.responses(local::exists),
         grpc.responses(local::exists),
-        process.get(),
+        memory.get(),
         host.get(),
         quotas.get(),
         auditBytes.get());
