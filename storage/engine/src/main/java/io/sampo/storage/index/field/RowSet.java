@@ -18,6 +18,9 @@ final class RowSet {
   /** Sorting one listed row costs as much as clearing and reading this many bits. */
   private static final int BITS_PER_LISTED_ROW = 512;
 
+  /** The words of one container of a Roaring bitmap. */
+  private static final int CONTAINER_WORDS = (1 << Character.SIZE) / Long.SIZE;
+
   private final int bound;
 
   /** Empty while the rows are listed. */
@@ -91,18 +94,30 @@ final class RowSet {
         bits[at + i] |= block[i];
       }
     }
-    if (bits.length > 0) {
-      bits[bits.length - 1] &= -1L >>> -bound;
+    clearBeyondBound();
+  }
+
+  private void clearBeyondBound() {
+    if (words.length > 0) {
+      words[words.length - 1] &= -1L >>> -bound;
     }
   }
 
   void add(RoaringBitmap rows) {
     var bits = words();
-    rows.forEach((int row) -> {
-      if (row < bound) {
-        bits[row >> 6] |= 1L << row;
+    for (var next = rows.getContainerPointer(); next.getContainer() != null; next.advance()) {
+      int first = next.key() * CONTAINER_WORDS;
+      if (next.isBitmapContainer()) {
+        var block = new long[CONTAINER_WORDS];
+        next.getContainer().copyBitmapTo(block, 0);
+        for (int i = 0; i < Math.min(CONTAINER_WORDS, bits.length - first); i++) {
+          bits[first + i] |= block[i];
+        }
+      } else {
+        next.getContainer().forEach(next.key(), this::add);
       }
-    });
+    }
+    clearBeyondBound();
   }
 
   RoaringBitmap toBitmap() {
