@@ -63,17 +63,17 @@ record MappedPostingLists(MemorySegment lists, Longs entries) implements Posting
   }
 
   @Override
-  public int count(int term, RoaringBitmap among) {
+  public int count(int term, Subset among) {
     long entry = entries.get(term);
     if (entry < 0) {
-      return among.contains((int) ~entry) ? 1 : 0;
+      return among.count((int) ~entry);
     }
     if (size(entry) > MAX_ARRAY_ROWS) {
-      return RoaringBitmap.andCardinality(bitmap(entry), among);
+      return RoaringBitmap.andCardinality(bitmap(entry), among.bitmap());
     }
     int count = 0;
     for (int row : array(entry)) {
-      count += among.contains(row) ? 1 : 0;
+      count += among.count(row);
     }
     return count;
   }

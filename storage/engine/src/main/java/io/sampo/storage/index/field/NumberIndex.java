@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -267,6 +268,7 @@ record NumberIndex(
     if (kind != Kind.INTEGER || !lookup) {
       return null;
     }
+    var counted = among == null ? null : BitSetUtil.bitsetOf(among);
     long start = after instanceof FacetValue.Int(var value) ? value : Long.MIN_VALUE;
     var rows = new RangeIndexCursor(pairs.runs(), elements, true, start, Integer.MAX_VALUE, false);
     return new FacetCursor() {
@@ -279,7 +281,7 @@ record NumberIndex(
           long count = 0;
           // Duplicates of a value within a row are adjacent; count the row once.
           for (int last = -1; hasRow && rows.key() == value; hasRow = rows.next()) {
-            if (rows.row() != last && (among == null || among.contains(rows.row()))) {
+            if (rows.row() != last && (counted == null || counted.get(rows.row()))) {
               count++;
             }
             last = rows.row();

@@ -3,7 +3,9 @@ package io.sampo.storage.index.field;
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
 import io.sampo.storage.scheduling.WritePool;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The posting lists of an inverted index: the rows of each term, by term id. */
@@ -16,8 +18,19 @@ sealed interface PostingListReader permits PostingLists, MappedPostingLists {
 
   int count(int term);
 
+  /** Some rows in two forms: to intersect with long lists, and to test the rows of short ones. */
+  record Subset(RoaringBitmap bitmap, BitSet bits) {
+    static Subset of(RoaringBitmap rows) {
+      return new Subset(rows, BitSetUtil.bitsetOf(rows));
+    }
+
+    int count(int row) {
+      return bits.get(row) ? 1 : 0;
+    }
+  }
+
   /** Returns how many of the term's rows are in {@code among}. */
-  int count(int term, RoaringBitmap among);
+  int count(int term, Subset among);
 
   void addTo(RowSet set, int term);
 

@@ -138,15 +138,15 @@ final class PostingLists implements PostingListReader {
   }
 
   @Override
-  public int count(int term, RoaringBitmap among) {
+  public int count(int term, Subset among) {
     int[] array = arrays[term];
     if (array == null) {
-      return among.contains(lasts[term]) ? 1 : 0;
+      return among.count(lasts[term]);
     }
     var bitmap = bitmaps[term];
-    int count = bitmap == null ? 0 : RoaringBitmap.andCardinality(bitmap, among);
+    int count = bitmap == null ? 0 : RoaringBitmap.andCardinality(bitmap, among.bitmap());
     for (int i = 1; i <= array[0]; i++) {
-      count += among.contains(array[i]) ? 1 : 0;
+      count += among.count(array[i]);
     }
     return count;
   }

@@ -281,6 +281,7 @@ record TermIndex(
       @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
       @Nullable FacetValue after) {
+    var subset = among == null ? null : PostingListReader.Subset.of(among);
     var ids = terms.sortedIds();
     int size = terms.size();
     int first =
@@ -298,7 +299,7 @@ record TermIndex(
           if (elements != null) {
             count = elements.countRows(rows.rows(term), among);
           } else {
-            count = among == null ? rows.count(term) : rows.count(term, among);
+            count = subset == null ? rows.count(term) : rows.count(term, subset);
           }
           if (count > 0) {
             return new FacetHit(value(terms.get(term)), count);

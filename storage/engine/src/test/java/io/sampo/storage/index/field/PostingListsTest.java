@@ -26,7 +26,8 @@ class PostingListsTest {
       assertThat(set.toBitmap().toArray()).isEqualTo(expected.toArray());
       assertThat(lists.rows(0).toArray()).isEqualTo(expected.toArray());
       assertThat(lists.count(0)).isEqualTo(expected.getCardinality());
-      assertThat(lists.count(0, even)).isEqualTo(RoaringBitmap.andCardinality(expected, even));
+      assertThat(lists.count(0, PostingListReader.Subset.of(even)))
+          .isEqualTo(RoaringBitmap.andCardinality(expected, even));
     }
   }
 
