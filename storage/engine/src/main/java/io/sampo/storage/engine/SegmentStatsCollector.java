@@ -14,10 +14,14 @@ import io.sampo.storage.shard.ShardStats.Tombstones;
 import io.sampo.storage.shard.ShardStats.VectorStats;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /** Computes the statistics of a segment view. Thread-safe. */
 public final class SegmentStatsCollector {
@@ -136,18 +140,14 @@ public final class SegmentStatsCollector {
     if (vectors.allHave(view.bound())) {
       return of(vectors, view.live(), view.bound() - view.live());
     }
-    int stored = 0;
-    int deleted = 0;
-    for (int row = 0; row < view.bound(); row++) {
-      if (view.segment().rows().hasVector(row, slot)) {
-        if (view.isAlive(row)) {
-          stored++;
-        } else {
-          deleted++;
-        }
-      }
-    }
-    return of(vectors, stored, deleted);
+    var segment = view.segment();
+    IntPredicate hasVector = row -> segment.rows().hasVector(row, slot);
+    long all =
+        segment.isSealed() && view.bound() == segment.rowCount()
+            ? vectors.count()
+            : IntStream.range(0, view.bound()).filter(hasVector).count();
+    long deleted = view.hiddenRows().stream().filter(hasVector).count();
+    return of(vectors, all - deleted, deleted);
   }
 
   /** Estimates the live bytes from the average size of live and deleted vectors. */
@@ -157,21 +157,37 @@ public final class SegmentStatsCollector {
     return new VectorStats(field.size(), field.distance(), stored, deleted, bytes);
   }
 
-  private static Map<JsonPath, FieldIndexStats> fieldIndexes(SegmentView view) {
-    var stats = new HashMap<JsonPath, FieldIndexStats>();
+  /** Counts, for each payload index, the live points with at least one value in it. */
+  static Map<JsonPath, FieldIndexStats> fieldIndexes(SegmentView view) {
+    var stats = new LinkedHashMap<JsonPath, FieldIndexStats>();
+    var live = new LiveRows(view);
     view.indexes()
         .schemas()
-        .forEach(
-            (field, schema) -> stats.put(field, new FieldIndexStats(schema, points(view, field))));
+        .forEach((field, schema) -> {
+          long points = 0;
+          for (var part : BaseOrDeltaPayloadIndex.of(view, field)) {
+            points += part.pointsWithValue(field, live);
+          }
+          stats.put(field, new FieldIndexStats(schema, points));
+        });
     return stats;
   }
 
-  /** Returns the number of live points with at least one value in the field's index. */
-  static long points(SegmentView view, JsonPath field) {
-    long points = 0;
-    for (var part : BaseOrDeltaPayloadIndex.of(view, field)) {
-      points += part.pointsWithValue(field);
+  /** The visible rows of a view, which the first index that needs them finds for all. */
+  private static final class LiveRows implements Supplier<RoaringBitmap> {
+    private final SegmentView view;
+    private @Nullable RoaringBitmap rows;
+
+    LiveRows(SegmentView view) {
+      this.view = view;
     }
-    return points;
+
+    @Override
+    public RoaringBitmap get() {
+      if (rows == null) {
+        rows = RoaringBitmap.flip(view.hiddenRows(), 0L, view.bound());
+      }
+      return rows;
+    }
   }
 }

@@ -507,9 +507,8 @@ public final class SegmentedShard implements ShardEngine {
   private ShardInfo collectInfo(ShardSearcher view) {
     var indexed = new LinkedHashMap<JsonPath, Long>();
     for (var segment : view.segments()) {
-      for (var field : segment.indexes().schemas().keySet()) {
-        indexed.merge(field, SegmentStatsCollector.points(segment, field), Long::sum);
-      }
+      SegmentStatsCollector.fieldIndexes(segment)
+          .forEach((field, stats) -> indexed.merge(field, stats.points(), Long::sum));
     }
     return info(view, SegmentStatsCollector.indexedVectors(view.segments()), indexed);
   }

@@ -7,6 +7,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -96,8 +97,8 @@ public record BaseOrDeltaPayloadIndex(SegmentView view, SegmentPayloadIndexes in
     return row >= 0 && rows.test(row);
   }
 
-  /** Counts the live points with a value. */
-  public long pointsWithValue(JsonPath field) {
+  /** Counts the live points with a value. It asks for the view's live rows only if necessary. */
+  public long pointsWithValue(JsonPath field, Supplier<RoaringBitmap> liveRows) {
     if (kind == Kind.ALL_ROWS) {
       // No scan is needed if every row has a value, or none is deleted.
       long rows = indexes.rowsWithValue(field, view.bound());
@@ -105,7 +106,7 @@ public record BaseOrDeltaPayloadIndex(SegmentView view, SegmentPayloadIndexes in
         return Math.min(rows, view.live());
       }
     }
-    return indexes.pointsWithValue(field, entry -> matches(entry, view::isAlive));
+    return indexes.pointsWithValue(field, entriesOf(liveRows.get()));
   }
 
   /** Maps rows to the index entries that hold their current payload values. */

@@ -113,7 +113,7 @@ public final class RowsByPayloadValueGrouper {
         values.add(hit.value());
       }
     });
-    if (counted[0] > indexes.pointsWithValue(path, _ -> true)) {
+    if (counted[0] > indexes.rowsWithValue(path, Integer.MAX_VALUE)) {
       return List.of();
     }
     var with = RoaringBitmap.bitmapOf(rows);

@@ -10,8 +10,10 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.field.VectorSchema;
 import io.sampo.storage.shard.Deadline;
+import java.util.BitSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -39,6 +41,27 @@ public record SegmentView(
   public boolean isAlive(int row) {
     return (segment.deleted().isAlive(row, operation) || (former != null && former.contains(row)))
         && (expired == null || !expired.contains(row));
+  }
+
+  /** Returns the rows that are not visible, in a time that grows only with their number. */
+  public RoaringBitmap hiddenRows() {
+    if (live == bound) {
+      return new RoaringBitmap();
+    }
+    var hidden = new BitSet(bound);
+    var log = segment.deleted();
+    for (int entry = log.written() - 1; entry >= 0; entry--) {
+      int row = log.unverifiedRow(entry);
+      if (row >= 0 && row < bound && !isAlive(row)) {
+        hidden.set(row);
+      }
+    }
+    var rows = BitSetUtil.bitmapOf(hidden);
+    if (expired != null) {
+      rows.or(expired);
+    }
+    assert rows.getCardinality() == bound - live;
+    return rows;
   }
 
   /** Returns a read-only bitmap of the visible rows that have expired. */

@@ -12,6 +12,7 @@ import io.sampo.storage.schema.FieldSchema;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +72,11 @@ class IndexBacklogTest {
   private void assertIndexed(FieldSchema schema, long points) {
     var segments = rig.engine().view().segments();
     assertThat(segments).allMatch(view -> view.indexes().isLoaded(TEXT, schema));
-    assertThat(segments.stream().mapToLong(view -> SegmentStatsCollector.points(view, TEXT)).sum())
+    assertThat(
+            segments.stream()
+                .map(view -> SegmentStatsCollector.fieldIndexes(view).get(TEXT))
+                .mapToLong(stats -> Objects.requireNonNull(stats).points())
+                .sum())
         .isEqualTo(points);
   }
 

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,23 @@ class ShardStatsTest {
 
   private static Filter isOne() {
     return Filter.must(Condition.Field.match("n", new Condition.Match.Int(1)));
+  }
+
+  @Test
+  void deletedPointsLeaveTheCountsOfSealedSegments() {
+    try (var rig = rig(4096)) {
+      rig.apply(new UpdateOperation.CreateFieldIndex(N, FieldSchema.of(FieldType.INTEGER)));
+      fill(rig);
+      rig.apply(new UpdateOperation.DeletePoints(ids(0, 1, 2, 505, 506, 999)));
+
+      assertThat(rig.engine().info().indexedPoints()).containsEntry(N, 796L);
+      long stored =
+          rig.engine().stats().segments().stream()
+              .map(segment -> segment.vectors().get("b"))
+              .mapToLong(vectors -> Objects.requireNonNull(vectors).stored())
+              .sum();
+      assertThat(stored).isEqualTo(796);
+    }
   }
 
   @Test

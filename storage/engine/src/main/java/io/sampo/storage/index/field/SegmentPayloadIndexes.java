@@ -23,7 +23,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -496,18 +495,9 @@ public final class SegmentPayloadIndexes {
    * Returns the number of live rows with a value in the field's index, or 0 without an index. As a
    * statistic, it does not have the whole file verified.
    */
-  public long pointsWithValue(JsonPath field, IntPredicate liveRow) {
+  public long pointsWithValue(JsonPath field, RoaringBitmap liveRows) {
     var rows = query(slots.get(field), FieldIndex::indexed);
-    if (rows == null) {
-      return 0;
-    }
-    long count = 0;
-    for (var row = rows.getIntIterator(); row.hasNext(); ) {
-      if (liveRow.test(row.next())) {
-        count++;
-      }
-    }
-    return count;
+    return rows == null ? 0 : RoaringBitmap.andCardinality(rows, liveRows);
   }
 
   /**

@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -111,7 +112,8 @@ public final class IndexSample {
         Optional.ofNullable(elements.matching(onField)).ifPresent(results::add);
       }
     }
-    results.add(indexes.pointsWithValue(field, row -> row % 3 > 0));
+    int[] live = IntStream.range(0, bound).filter(row -> row % 3 > 0).toArray();
+    results.add(indexes.pointsWithValue(field, RoaringBitmap.bitmapOf(live)));
     results.add(indexes.rowsWithValue(field, bound));
     results.add(indexes.rowsWithValue(field, bound / 2));
     for (var among : Arrays.asList(null, RoaringBitmap.bitmapOfRange(0, bound / 2))) {

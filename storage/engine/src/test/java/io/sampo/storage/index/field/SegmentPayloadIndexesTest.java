@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
 
 final class SegmentPayloadIndexesTest {
   private static final JsonPath K = JsonPath.of("k");
@@ -37,7 +38,7 @@ final class SegmentPayloadIndexesTest {
     var rows = List.of(payload(1L), payload("a"));
     assertThat(indexes.create(N, KEYWORD, 2, rows::get)).isTrue();
     assertThat(indexes.create(N, KEYWORD, 2, rows::get)).isFalse();
-    assertThat(indexes.pointsWithValue(N, _ -> true)).isOne();
+    assertThat(indexes.pointsWithValue(N, RoaringBitmap.bitmapOfRange(0, 100))).isOne();
     assertThat(indexes.create(N, FLOAT, 2, rows::get)).isTrue();
     assertThat(indexes.schemas()).isEqualTo(Map.of(N, FLOAT));
     assertThat(indexes.drop(N)).isTrue();
@@ -48,9 +49,9 @@ final class SegmentPayloadIndexesTest {
   @Test
   void countsLiveRowsWithAValueOfTheType() {
     var indexes = filled(INTEGER, 5L, "x", List.of(1L, 2L), 2.5, 3.0);
-    assertThat(indexes.pointsWithValue(N, _ -> true)).isEqualTo(3);
-    assertThat(indexes.pointsWithValue(N, row -> row != 0)).isEqualTo(2);
-    assertThat(indexes.pointsWithValue(K, _ -> true)).isZero();
+    assertThat(indexes.pointsWithValue(N, RoaringBitmap.bitmapOfRange(0, 100))).isEqualTo(3);
+    assertThat(indexes.pointsWithValue(N, RoaringBitmap.bitmapOfRange(1, 100))).isEqualTo(2);
+    assertThat(indexes.pointsWithValue(K, RoaringBitmap.bitmapOfRange(0, 100))).isZero();
   }
 
   @Test

@@ -57,7 +57,7 @@ class TextIndexTest {
     assertThat(rows(indexes, new Match.Phrase("red dog"))).containsExactly(0);
     assertThat(rows(indexes, new Match.Phrase("fox dog"))).as("over two texts").isEmpty();
     assertThat(rows(indexes, new Match.Phrase(""))).isEmpty();
-    assertThat(indexes.pointsWithValue(T, _ -> true)).isEqualTo(4);
+    assertThat(indexes.pointsWithValue(T, RoaringBitmap.bitmapOfRange(0, 100))).isEqualTo(4);
   }
 
   @Test
