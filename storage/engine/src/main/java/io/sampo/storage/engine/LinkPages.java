@@ -4,6 +4,7 @@ import io.sampo.storage.index.graph.BorrowedLinks;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.segment.Segment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.BitSet;
@@ -89,9 +90,10 @@ final class LinkPages {
     return rows * recordBytes(settings) + Integer.BYTES;
   }
 
+  /** Copies the vector, because a checksum of an unreadable mapping would crash the JVM. */
   private static int checksum(Segment segment, int slot, int row) {
     var crc = new CRC32C();
-    crc.update(segment.vectors(slot).memory(row).asByteBuffer());
+    crc.update(segment.vectors(slot).memory(row).toArray(ValueLayout.JAVA_BYTE));
     return (int) crc.getValue();
   }
 

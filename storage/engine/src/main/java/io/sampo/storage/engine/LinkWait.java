@@ -103,7 +103,7 @@ final class LinkWait {
       return any.schema().fields().stream()
           .flatMap(field -> plan(merge, sources, any.indexing(), field).stream())
           .findFirst();
-    } catch (StorageException _) {
+    } catch (StorageException | InternalError _) {
       return Optional.empty(); // the merge finds the damage too, and reports it
     }
   }

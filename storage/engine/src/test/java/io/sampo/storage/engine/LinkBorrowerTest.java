@@ -338,6 +338,24 @@ class LinkBorrowerTest {
     assertBuiltHere(second, POINTS);
   }
 
+  /** A checksum of an unreadable mapping would crash the JVM. */
+  @Test
+  void aLenderSurvivesUnreadableVectors() throws IOException {
+    var first = replica(CONFIG);
+    insert(first, 0, POINTS, 0);
+    first.runBackground();
+    var vectors = graph(first).file().path().resolveSibling("vectors-0");
+    try (var file = new RandomAccessFile(vectors.toFile(), "rw")) {
+      file.setLength(0);
+    }
+    var second = borrowingFrom(lender(first));
+    insert(second, 0, POINTS, 0);
+
+    second.runBackground();
+
+    assertBuiltHere(second, POINTS);
+  }
+
   @Test
   void aPageIsEncodedAsReleased() {
     int segment = indexedSegment(indexed).segment().number();
