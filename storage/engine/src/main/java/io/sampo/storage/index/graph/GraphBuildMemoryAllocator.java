@@ -1,6 +1,7 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.memory.HugePageAllocator;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -46,9 +47,12 @@ final class GraphBuildMemoryAllocator implements AutoCloseable {
   }
 
   MemorySegment allocate(long bytes) {
-    return bytes > maxInMemoryBytes
-        ? disk.scratch(scratch, bytes, arena)
-        : HugePageAllocator.allocate(bytes, arena);
+    if (bytes <= maxInMemoryBytes) {
+      return HugePageAllocator.allocate(bytes, arena);
+    }
+    // The estimate that admitted the merge leaves out scratch files, which can exceed its output.
+    disk.budget(scratch).meter(DiskBudget.Use.REWRITE, scratch).accept(bytes);
+    return disk.scratch(scratch, bytes, arena);
   }
 
   @Override
