@@ -15,12 +15,15 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.LinkLender;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -72,20 +75,33 @@ public final class PeerLinkLenders {
    * replicas to build first. That one borrows from the next, which may have the graph already.
    */
   Optional<LinkLender.Choice> find(ReplicaId id) {
-    var inSync =
-        catalog.get().collection(id.collection()).stream()
-            .filter(entry -> entry.hasShard(id.shard()))
-            .flatMap(entry -> entry.holders(id.shard(), ReplicaState::isActive))
-            .filter(peer -> peer.equals(peers.self()) || members.allows(PeerUse.WORK, peer))
-            .sorted(ReplicaSet.BY_ID)
-            .toList();
-    if (inSync.isEmpty() || inSync.equals(List.of(peers.self()))) {
+    var entry = catalog.get().collectionWith(id).orElse(null);
+    if (entry == null) {
       return Optional.empty();
     }
-    int first = Math.floorMod(id.collection().hashCode() + id.shard().value(), inSync.size());
-    boolean isOther = !inSync.get(first).equals(peers.self());
-    var peer = inSync.get(isOther ? first : (first + 1) % inSync.size());
-    return Optional.of(new LinkLender.Choice(new Remote(peers, peer, id), isOther));
+    var builders =
+        rankBuilders(
+            entry.holders(id.shard(), _ -> true).toList(),
+            id.collection().hashCode() + id.shard().value(),
+            peer ->
+                entry.stateAt(peer, id.shard()).filter(ReplicaState::isActive).isPresent()
+                    && (peer.equals(peers.self()) || members.allows(PeerUse.WORK, peer)));
+    return builders.stream()
+        .filter(peer -> !peer.equals(peers.self()))
+        .findFirst()
+        .map(peer ->
+            new LinkLender.Choice(new Remote(peers, peer, id), peer.equals(builders.getFirst())));
+  }
+
+  /**
+   * Returns the able holders, beginning with the one whose turn it is. Turns count all holders, so
+   * the failure of one that waits does not change which builds.
+   */
+  static List<PeerId> rankBuilders(List<PeerId> holders, int turn, Predicate<PeerId> isAble) {
+    var ranked = new ArrayList<>(holders);
+    ranked.sort(ReplicaSet.BY_ID);
+    Collections.rotate(ranked, turn);
+    return ranked.stream().filter(isAble).toList();
   }
 
   private <T> CompletionStage<T> lend(
