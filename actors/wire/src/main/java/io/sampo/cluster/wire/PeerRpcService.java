@@ -54,7 +54,7 @@ public enum PeerRpcService {
   /** A test of the link to a peer, which responds at once. */
   PING(29, Lane.SMALL),
 
-  /** A question whether a replica has, or is building, a graph of some points. */
+  /** A check whether a replica has, or is building, a graph of some points. */
   LINK_OFFER(30, Lane.SMALL),
 
   /** A request for some links of such a graph. */

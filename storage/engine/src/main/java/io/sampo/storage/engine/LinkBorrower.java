@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /// - No write waits for a lender. With {@code prevent_unoptimized}, writes wait for builds, so step
 ///   1 is skipped.
 /// - Two replicas never wait for each other, even if they disagree on which builds first: the
-///   question of a borrower that waits ends the lender's own wait.
+///   inquiry of a borrower that waits ends the lender's own wait.
 /// - Step 1 holds no thread, and a lender needs no merge thread for step 3. So peers that lend
 ///   different shards to each other cannot block each other either.
 /// - {@link BorrowingRules} bounds the time of steps 1 and 3, and the memory of step 3.

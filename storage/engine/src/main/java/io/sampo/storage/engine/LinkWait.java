@@ -27,7 +27,7 @@ final class LinkWait {
   private final LinkLender.Finder lenders;
   private @Nullable Waiting waiting;
 
-  /** A merge, with the question about the {@code rows} that it has to link. */
+  /** A merge, with the inquiry about the {@code rows} that it has to link. */
   private record Plan(MergeTask merge, Inquiry inquiry, long rows) {}
 
   private record Waiting(Instant start, Plan plan, Instant asked, CompletableFuture<Offer> offer) {}

@@ -26,7 +26,7 @@ public interface LinkLender {
   record Choice(LinkLender lender, boolean buildsFirst) {}
 
   /**
-   * A question about a vector's graph with certain settings.
+   * A request for a vector's graph with certain settings.
    *
    * @param ids a sample of the points that the borrower is about to link
    * @param waits true if the borrower waits for a build that is due, which then starts at once
