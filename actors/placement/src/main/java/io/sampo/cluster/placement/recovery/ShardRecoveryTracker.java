@@ -4,10 +4,13 @@ import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.membership.ConditionDurationTracker;
+import io.sampo.runtime.Backoff;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -20,15 +23,22 @@ import java.util.stream.Collectors;
  * recover. Not thread-safe.
  */
 final class ShardRecoveryTracker {
+  private static final Backoff BACKOFF = Backoff.ofMillis(500, 30_000);
+
   private final ShardId shard;
   private final Function<PeerId, Optional<Duration>> silence;
-  private final RecoveryBackoff pauses;
+  private final LongSupplier nanoTime;
+
+  /** The recoveries that each replica has begun since it was last in sync. */
+  private final Map<PeerId, Attempts> attempts = new HashMap<>();
 
   /**
    * Recovery starts only after a heartbeat that is newer than the replica's death, because a
    * crashed peer still counts as alive for a short time.
    */
   private final ConditionDurationTracker<PeerId> dead;
+
+  private record Attempts(int count, long nextNanos) {}
 
   /**
    * Creates the state for a shard.
@@ -39,7 +49,7 @@ final class ShardRecoveryTracker {
       ShardId shard, Function<PeerId, Optional<Duration>> silence, LongSupplier nanoTime) {
     this.shard = shard;
     this.silence = silence;
-    this.pauses = new RecoveryBackoff(nanoTime);
+    this.nanoTime = nanoTime;
     this.dead = new ConditionDurationTracker<>(nanoTime);
   }
 
@@ -52,24 +62,39 @@ final class ShardRecoveryTracker {
 
   /** Records which replicas are Dead now, and resets the backoff of recovered ones. */
   void follow(CollectionEntry entry) {
-    pauses.follow(incomplete(entry, shard));
-    dead.follow(Set.copyOf(ReplicaRecoverySelector.inState(entry, shard, ReplicaState.DEAD)));
+    attempts.keySet().retainAll(incomplete(entry, shard));
+    dead.follow(entry.holders(shard, ReplicaState.DEAD::equals).toList());
   }
 
-  /** Returns the recovery command to submit now, if any. */
+  /**
+   * Returns the recovery command to submit now, if any. Lower peer ids go first.
+   *
+   * @param admit returns the settings under which a transfer from one peer to another may start
+   */
   Optional<RecoverReplica> next(
       CollectionEntry entry, BiFunction<PeerId, PeerId, Optional<ShardTransferSettings>> admit) {
-    return ReplicaRecoverySelector.next(
-        entry, shard, admit, peer -> silence.apply(peer).isPresent(), this::mayBegin);
+    for (var to : entry.holders(shard, ReplicaState.DEAD::equals).filter(this::mayBegin).toList()) {
+      for (var from : entry.holders(shard, ReplicaState::isActive).toList()) {
+        var policy = silence.apply(from).flatMap(_ -> admit.apply(from, to));
+        if (policy.isPresent()) {
+          return Optional.of(new RecoverReplica(entry.uuid(), shard, from, to, policy.get()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean mayBegin(PeerId to) {
-    return pauses.isOver(to)
+    var last = attempts.get(to);
+    return (last == null || last.nextNanos() - nanoTime.getAsLong() <= 0)
         && silence.apply(to).filter(since -> dead.exceeds(to, since)).isPresent();
   }
 
-  /** Records that the coordinator has started the recovery. */
+  /** Records that the coordinator has started the recovery, and doubles the backoff. */
   void started(RecoverReplica recover) {
-    pauses.started(recover.to());
+    var last = attempts.get(recover.to());
+    int count = last == null ? 1 : last.count() + 1;
+    long nextNanos = nanoTime.getAsLong() + BACKOFF.after(count).toNanos();
+    attempts.put(recover.to(), new Attempts(count, nextNanos));
   }
 }
