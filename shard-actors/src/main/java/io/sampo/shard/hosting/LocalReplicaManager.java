@@ -12,7 +12,6 @@ import io.sampo.shard.residency.ResidencyScheduler;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +83,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
      * @param done completes when the replica serves the new files, or fails if nothing was changed
      */
     record Adopt(ReplicaId id, Path frozen, BooleanSupplier wanted, CompletableFuture<Void> done)
-        implements Command {}
+        implements Command {
+      /** Fails the request because the replica is closing. */
+      void cancel() {
+        done.completeExceptionally(new RejectedException(ReplicaActorRegistry.CLOSING));
+      }
+    }
 
     /**
      * Keeps a replica that is set aside from being opened or removed, until {@link Release}.
@@ -231,7 +235,6 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
 
   private void onAdopt(Command.Adopt adopt) {
     var replica = hosted.get(adopt.id());
-    var adoption = new ReplicaFileSwapRequest(adopt.frozen(), adopt.wanted(), adopt.done());
     var local = setup.registry().local(adopt.id());
     if (local != null && !local.isResident() && !shutdown.hasBegun()) {
       var self = getContext().getSelf();
@@ -242,13 +245,13 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
             return adopt.done();
           })
           .exceptionally(_ -> {
-            adoption.cancel();
+            adopt.cancel();
             return null;
           });
     } else if (replica == null || replica.stage() != Stage.RUNNING || shutdown.hasBegun()) {
-      adoption.cancel();
+      adopt.cancel();
     } else {
-      replica.adopt(adoption);
+      replica.adopt(adopt);
       running.pause(adopt.id());
     }
   }
@@ -259,8 +262,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
         || replica.isBlocked()
         || setup.registry().find(hold.id()).flatMap(ReplicaStatus::damage).isEmpty()) {
       hold.held()
-          .completeExceptionally(
-              new RejectedException(new Rejection.BadRequest("The shard is no longer set aside")));
+          .completeExceptionally(RejectedException.badRequest("The shard is no longer set aside"));
     } else if (replica.stage() == Stage.LEFT_OUT) {
       replica.enter(Stage.HELD);
       hold.held().complete(null);
@@ -354,13 +356,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     running.remove(closed.id());
     scheduler.remove(closed.id());
     var replica = hosted.get(closed.id());
-    var adoption =
-        replica == null ? Optional.<ReplicaFileSwapRequest>empty() : replica.takeFileSwapRequest();
+    var adoption = replica == null ? Optional.<Command.Adopt>empty() : replica.takeAdoption();
     if (replica != null && adoption.isPresent() && replica.isWanted() && !shutdown.hasBegun()) {
       opener.reopen(replica, adoption.get());
       return;
     }
-    adoption.ifPresent(ReplicaFileSwapRequest::cancel);
+    adoption.ifPresent(Command.Adopt::cancel);
     if (replica == null) {
       shutdown.finishIfStopped();
     } else if (!replica.isWanted()) {

@@ -2,6 +2,7 @@ package io.sampo.shard.hosting;
 
 import io.sampo.runtime.Backoff;
 import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.shard.hosting.LocalReplicaManager.Command.Adopt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.schema.CollectionConfig;
@@ -56,7 +57,7 @@ final class ReplicaLifecycleState {
   /**
    * The pending request to replace the replica's files, which runs once the replica has stopped.
    */
-  private @Nullable ReplicaFileSwapRequest adoption;
+  private @Nullable Adopt adoption;
 
   /** Completes when the replica first reaches its desired state. */
   private volatile CompletableFuture<Void> settled = new CompletableFuture<>();
@@ -186,13 +187,13 @@ final class ReplicaLifecycleState {
   /**
    * Stores a request to replace the replica's files. The request runs after the replica has closed.
    */
-  void adopt(ReplicaFileSwapRequest wanted) {
+  void adopt(Adopt wanted) {
     adoption = wanted;
     stage = Stage.STOPPING;
   }
 
   /** Returns and clears the pending file replacement. */
-  Optional<ReplicaFileSwapRequest> takeFileSwapRequest() {
+  Optional<Adopt> takeAdoption() {
     var taken = Optional.ofNullable(adoption);
     adoption = null;
     return taken;

@@ -1,9 +1,13 @@
 package io.sampo.shard.hosting;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.shard.codec.ReplicaStateCodec;
+import io.sampo.shard.hosting.LocalReplicaManager.Command.Adopt;
 import io.sampo.shard.hosting.LocalReplicaManager.Event;
 import io.sampo.shard.hosting.ReplicaLifecycleState.Stage;
 import io.sampo.shard.residency.ResidencyScheduler;
+import io.sampo.storage.model.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -42,12 +46,24 @@ record ReplicaOpener(
   }
 
   /** Opens a replica that has just stopped on new files, without queueing. */
-  void reopen(ReplicaLifecycleState replica, ReplicaFileSwapRequest swap) {
-    var id = replica.id();
+  void reopen(ReplicaLifecycleState replica, Adopt adopt) {
     replica.begin();
-    swap.end(replica.settled());
-    scheduler.opens(id);
-    open(replica, desired -> swap.swapFiles(setup, desired));
+    replica.settled().whenComplete((_, failure) -> Futures.complete(adopt.done(), null, failure));
+    scheduler.opens(replica.id());
+    open(replica, desired -> swapFiles(desired, adopt));
+  }
+
+  /** Swaps the files while the replica is closed. Blocks. */
+  private void swapFiles(LocalReplicaAssignment replica, Adopt adopt) {
+    try {
+      if (!adopt.wanted().getAsBoolean()) {
+        throw RejectedException.precondition("the replica is not to be replaced any more");
+      }
+      long incarnation = setup.folders().adopt(replica, adopt.frozen(), ReplicaStateCodec::adopted);
+      setup.registry().setIncarnation(replica.id(), incarnation);
+    } catch (RuntimeException e) {
+      adopt.done().completeExceptionally(e);
+    }
   }
 
   private void open(ReplicaLifecycleState replica, Consumer<LocalReplicaAssignment> before) {

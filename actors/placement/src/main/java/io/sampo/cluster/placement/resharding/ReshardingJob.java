@@ -8,6 +8,7 @@ import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.job.StagedJob;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.runtime.Backoff;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import java.util.Objects;
@@ -22,7 +23,26 @@ import org.slf4j.LoggerFactory;
 public final class ReshardingJob implements StagedJob<CollectionEntry> {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingJob.class);
 
+  /**
+   * The number of consecutive failures after which resharding is aborted. With backoff, reaching it
+   * takes several minutes.
+   */
+  private static final int MAX_FAILURES = 40;
+
+  private static final Backoff BACKOFF = Backoff.ofMillis(250, 10_000);
+
+  /**
+   * The retry interval after reads have switched to the new hash ring. It is short because writes
+   * left on a partitioned source replica stay invisible until a retry migrates them.
+   */
+  private static final Duration FORWARDING_PAUSE = Duration.ofMillis(500);
+
+  /** The retry interval while writes are blocked. */
+  private static final Duration SHORT_PAUSE = Duration.ofMillis(50);
+
   private final ReshardingClusterClient client;
+
+  /** Consecutive failures. Returning to an earlier stage does not reset the count. */
   private int failures;
 
   /**
@@ -63,7 +83,7 @@ public final class ReshardingJob implements StagedJob<CollectionEntry> {
     // Each handover to the new shards blocks writes, so immediate retries would block them almost
     // continuously.
     return failures > 0 && stage == ReshardingStage.MIGRATING_POINTS
-        ? ReshardingFailureAction.BACKOFF.after(failures)
+        ? BACKOFF.after(failures)
         : Duration.ZERO;
   }
 
@@ -76,29 +96,34 @@ public final class ReshardingJob implements StagedJob<CollectionEntry> {
     return new ReshardingStageRunner(entry, rings, client, transfers).run();
   }
 
+  /** A resharding that can no longer be aborted is retried indefinitely. */
   @Override
   public Reaction onFailure(CollectionEntry entry, Throwable cause) {
     var change = changeOf(entry);
-    var next = ReshardingFailureAction.of(change.stage(), ++failures);
-    if (!cause.toString().equals(loggedFailure) || next instanceof ReshardingFailureAction.Abort) {
+    failures++;
+    boolean aborts = change.stage().mayAbort() && failures >= MAX_FAILURES;
+    if (aborts || !cause.toString().equals(loggedFailure)) {
       loggedFailure = cause.toString();
       LOG.warn(
           "Resharding of collection {} failed in stage {} and will {}: {}",
           entry.name(),
           change.stage().label(),
-          next instanceof ReshardingFailureAction.Abort ? "be aborted" : "retry",
+          aborts ? "be aborted" : "retry",
           Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()));
     }
-    return switch (next) {
-      case ReshardingFailureAction.Retry(var pause) -> new Reaction.Retry(pause);
-      case ReshardingFailureAction.ResumeMigration() ->
+    if (aborts) {
+      var reason = String.valueOf(cause.getMessage());
+      return leave(new CatalogCommand.AbortResharding(entry.uuid(), change.number(), reason));
+    }
+    return switch (change.stage()) {
+      case MIGRATING_POINTS, ABORTING -> new Reaction.Retry(BACKOFF.after(failures));
+      // Going back unblocks client writes. The handover is retried later.
+      case HANDING_OVER ->
           leave(
               new CatalogCommand.AdvanceResharding(
                   entry.uuid(), change.number(), change.since(), ReshardingStage.MIGRATING_POINTS));
-      case ReshardingFailureAction.Abort() ->
-          leave(
-              new CatalogCommand.AbortResharding(
-                  entry.uuid(), change.number(), String.valueOf(cause.getMessage())));
+      case READ_HASH_RING_COMMITTED -> new Reaction.Retry(SHORT_PAUSE);
+      case WRITE_HASH_RING_COMMITTED -> new Reaction.Retry(FORWARDING_PAUSE);
     };
   }
 

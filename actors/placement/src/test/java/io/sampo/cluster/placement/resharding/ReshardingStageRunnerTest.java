@@ -13,7 +13,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.MigratedShard;
-import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.control.job.StagedJob.Reaction;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
@@ -293,8 +293,7 @@ class ReshardingStageRunnerTest {
     assertThat(peers.asked)
         .as("what the complete ones have is passed on")
         .contains("2 gives from 0");
-    assertThat(ReshardingFailureAction.of(ReshardingStage.WRITE_HASH_RING_COMMITTED, 1000))
-        .isEqualTo(new ReshardingFailureAction.Retry(Duration.ofMillis(500)));
+    assertThat(reactionTo(1000)).isEqualTo(new Reaction.Retry(Duration.ofMillis(500)));
     assertThat(CatalogFixtures.entry(state).resharding()).isNotNull();
     become(DEAD, PARTIAL);
     become(PARTIAL, ACTIVE);
@@ -348,24 +347,45 @@ class ReshardingStageRunnerTest {
 
   @Test
   void failuresAreAnsweredByTheStage() {
-    assertThat(ReshardingFailureAction.of(ReshardingStage.MIGRATING_POINTS, 1))
-        .isEqualTo(new ReshardingFailureAction.Retry(Duration.ofMillis(250)));
-    assertThat(ReshardingFailureAction.of(ReshardingStage.MIGRATING_POINTS, 20))
-        .isEqualTo(new ReshardingFailureAction.Retry(Duration.ofSeconds(10)));
-    assertThat(ReshardingFailureAction.of(ReshardingStage.HANDING_OVER, 1))
-        .isEqualTo(new ReshardingFailureAction.ResumeMigration());
-    for (var stage : List.of(ReshardingStage.MIGRATING_POINTS, ReshardingStage.HANDING_OVER)) {
-      assertThat(ReshardingFailureAction.of(stage, 40))
-          .isEqualTo(new ReshardingFailureAction.Abort());
+    start(false);
+    assertThat(reactionTo(1)).isEqualTo(new Reaction.Retry(Duration.ofMillis(250)));
+    assertThat(reactionTo(20)).isEqualTo(new Reaction.Retry(Duration.ofSeconds(10)));
+    work();
+    assertThat(reactionTo(1)).isInstanceOf(Reaction.Leave.class);
+    assertThat(peers.asked).endsWith("MigratingPoints");
+    work();
+    work();
+    assertThat(reactionTo(1000)).isEqualTo(new Reaction.Retry(Duration.ofMillis(50)));
+    work();
+    assertThat(reactionTo(1000)).isEqualTo(new Reaction.Retry(Duration.ofMillis(500)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void theFortiethFailureAbortsAndTheAbortIsRetried(boolean handsOver) {
+    start(false);
+    if (handsOver) {
+      work();
     }
-    for (var stage :
-        List.of(
-            ReshardingStage.READ_HASH_RING_COMMITTED,
-            ReshardingStage.WRITE_HASH_RING_COMMITTED,
-            ReshardingStage.ABORTING)) {
-      assertThat(ReshardingFailureAction.of(stage, 1000))
-          .isInstanceOf(ReshardingFailureAction.Retry.class);
+    reactionTo(39);
+    assertThat(peers.asked).doesNotContain("AbortResharding");
+    if (handsOver) {
+      work();
     }
+    assertThat(reactionTo(40)).isInstanceOf(Reaction.Leave.class);
+    assertThat(peers.asked).endsWith("AbortResharding");
+    assertThat(reactionTo(1000)).isEqualTo(new Reaction.Retry(Duration.ofSeconds(10)));
+  }
+
+  /** Fails the current stage of a new job this often, and returns its last reaction. */
+  private Reaction reactionTo(int failures) {
+    var job = new ReshardingJob(peers);
+    var entry = CatalogFixtures.entry(state);
+    var cause = new IllegalStateException("failed");
+    for (int earlier = 1; earlier < failures; earlier++) {
+      job.onFailure(entry, cause);
+    }
+    return job.onFailure(entry, cause);
   }
 
   @Test
