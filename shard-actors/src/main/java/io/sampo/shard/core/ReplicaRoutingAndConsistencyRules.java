@@ -208,19 +208,6 @@ public final class ReplicaRoutingAndConsistencyRules {
   }
 
   /**
-   * Returns true if the given peer may hold the only copy of the shard's data. This is the case if
-   * it has the only in-sync replica. If no replica is in sync, it is the case for an Initializing
-   * or Listener replica.
-   */
-  public static boolean isLastSource(ReplicaSet set, PeerId peer) {
-    var active = set.peers(ReplicaState::isActive);
-    var state = set.states().get(peer);
-    return active.isEmpty()
-        ? state == ReplicaState.INITIALIZING || state == ReplicaState.LISTENER
-        : active.equals(List.of(peer));
-  }
-
-  /**
    * Returns true if enough replicas are usable to meet the write consistency factor. Disabling a
    * replica does not lower the required number, because other peers may still write to it.
    */

@@ -30,18 +30,6 @@ public record ReplicaSet(
     CollectionSettings settings,
     Set<PeerId> listeners) {
 
-  public ReplicaSet(
-      PeerId self, SortedMap<PeerId, ReplicaState> states, Set<PeerId> disabled, int writeFactor) {
-    this(
-        self,
-        states,
-        disabled,
-        writeFactor,
-        ShardLeader.NONE,
-        CollectionSettings.DEFAULTS,
-        Set.of());
-  }
-
   public static final Comparator<PeerId> BY_ID = Comparator.comparingLong(PeerId::value);
 
   public ReplicaSet {

@@ -159,18 +159,6 @@ class ReplicaRoutingAndConsistencyRulesTest {
   }
 
   @Test
-  void theLastSourceIsTheOnlyCompleteOneOrWhoMayBecomeIt() {
-    var set = set(1, ReplicaState.ACTIVE, ReplicaState.PARTIAL);
-    assertThat(ReplicaRoutingAndConsistencyRules.isLastSource(set, ONE)).isTrue();
-    assertThat(ReplicaRoutingAndConsistencyRules.isLastSource(set, TWO)).isFalse();
-    assertThat(
-            ReplicaRoutingAndConsistencyRules.isLastSource(set(1, ReplicaState.INITIALIZING), ONE))
-        .isTrue();
-    assertThat(ReplicaRoutingAndConsistencyRules.isLastSource(set(1, ReplicaState.DEAD), ONE))
-        .isFalse();
-  }
-
-  @Test
   void aWriteThatAllTookIsAnsweredByTheHighestPeerAtTheWorstLevel() {
     var verdict =
         ReplicaRoutingAndConsistencyRules.judge(
@@ -315,10 +303,24 @@ class ReplicaRoutingAndConsistencyRulesTest {
     for (int i = 0; i < states.length; i++) {
       byPeer.put(new PeerId(i + 1), states[i]);
     }
-    return new ReplicaSet(ONE, byPeer, Set.of(), writeFactor);
+    return new ReplicaSet(
+        ONE,
+        byPeer,
+        Set.of(),
+        writeFactor,
+        ShardLeader.NONE,
+        CollectionSettings.DEFAULTS,
+        Set.of());
   }
 
   private static ReplicaSet without(PeerId disabled, ReplicaSet set) {
-    return new ReplicaSet(set.self(), set.states(), Set.of(disabled), set.writeFactor());
+    return new ReplicaSet(
+        set.self(),
+        set.states(),
+        Set.of(disabled),
+        set.writeFactor(),
+        ShardLeader.NONE,
+        CollectionSettings.DEFAULTS,
+        Set.of());
   }
 }

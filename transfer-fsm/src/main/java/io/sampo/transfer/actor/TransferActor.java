@@ -1,7 +1,6 @@
 package io.sampo.transfer.actor;
 
 import io.sampo.runtime.Futures;
-import io.sampo.transfer.core.RetryPolicy;
 import io.sampo.transfer.core.TransferStateMachine;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.TransferDecision;
@@ -165,7 +164,7 @@ public abstract sealed class TransferActor
       case TransferDecision.Retry(var next) -> {
         log.warn(
             "Retrying {}, which failed while {}: {}", description, stage.label(), ended.reason());
-        mailbox.tellLater(RetryPolicy.DELAY, new RunStep(next));
+        mailbox.tellLater(TransferStateMachine.RETRY_DELAY, new RunStep(next));
       }
       case TransferDecision.FallBack _, TransferDecision.Abort _, TransferDecision.Finish _ ->
           end(decision, ended).whenComplete((_, error) -> stop(error, mailbox));

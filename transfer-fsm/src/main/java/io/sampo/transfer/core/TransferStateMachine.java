@@ -5,9 +5,10 @@ import io.sampo.transfer.model.TransferDecision;
 import io.sampo.transfer.model.TransferMethod;
 import io.sampo.transfer.model.TransferStage;
 import io.sampo.transfer.model.TransferState;
+import java.time.Duration;
 import java.util.List;
 
-/// The state machine of all transfer methods. The limits are in {@link RetryPolicy}.
+/// The state machine of all transfer methods. Only it retries; actors and ports do not.
 ///
 /// | step result | condition | decision |
 /// |---|---|---|
@@ -22,6 +23,28 @@ import java.util.List;
 ///
 /// @param stages the stages that the transfer uses, in order
 public record TransferStateMachine(TransferMethod method, List<TransferStage> stages) {
+  /** Delay before a failed step is repeated. */
+  public static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /**
+   * Maximum attempts per transfer step. The limit is low, so that a Dead replica soon tries to
+   * recover from another source.
+   */
+  private static final int MAX_ATTEMPTS = 4;
+
+  /**
+   * Maximum attempts per step of a snapshot transfer. The retries outlast a peer restart, so that
+   * the files already copied are not lost.
+   */
+  private static final int MAX_ATTEMPTS_WITH_FILES = 30;
+
+  /**
+   * How often a snapshot transfer may copy the files. It repeats that if the source truncates its
+   * WAL before the target has replayed it, which is faster, because the target keeps unchanged
+   * files.
+   */
+  private static final int MAX_FILE_COPIES = 4;
+
   public TransferStateMachine {
     stages = List.copyOf(stages);
     assert stages.equals(stages.stream().sorted().distinct().toList()) : "out of order: " + stages;
@@ -30,7 +53,7 @@ public record TransferStateMachine(TransferMethod method, List<TransferStage> st
   /** Returns the action that follows a step that ran in {@code state}. */
   public TransferDecision decide(TransferState state, StepResult result) {
     assert stages.contains(state.stage()) : method + " has no stage " + state.stage();
-    assert state.failures() < RetryPolicy.maxAttempts(method, state.stage())
+    assert state.failures() < maxAttempts(state.stage())
         : "a step has run without an attempt left: " + state;
     return switch (result) {
       case DONE ->
@@ -49,7 +72,7 @@ public record TransferStateMachine(TransferMethod method, List<TransferStage> st
 
   private TransferDecision onFailure(TransferState state) {
     int failures = state.failures() + 1;
-    return failures < RetryPolicy.maxAttempts(method, state.stage())
+    return failures < maxAttempts(state.stage())
         ? new TransferDecision.Retry(
             new TransferState(state.stage(), failures, state.truncations()))
         : new TransferDecision.Abort();
@@ -59,12 +82,26 @@ public record TransferStateMachine(TransferMethod method, List<TransferStage> st
     int truncations = state.truncations() + 1;
     if (method == TransferMethod.SNAPSHOT
         && state.stage() == TransferStage.REPLAYING_WAL
-        && truncations < RetryPolicy.maxFileCopies()) {
+        && truncations < MAX_FILE_COPIES) {
       return new TransferDecision.Retry(new TransferState(TransferStage.COPYING, 0, truncations));
     }
     return new TransferDecision.FallBack(
         method == TransferMethod.WAL_DELTA
             ? TransferMethod.SNAPSHOT
             : TransferMethod.STREAM_RECORDS);
+  }
+
+  /** Returns how many times in a row a step of {@code stage} may run without success. */
+  private int maxAttempts(TransferStage stage) {
+    return switch (method) {
+      case STREAM_RECORDS, WAL_DELTA -> MAX_ATTEMPTS;
+      case SNAPSHOT ->
+          stage == TransferStage.COPYING || stage == TransferStage.REPLAYING_WAL
+              ? MAX_ATTEMPTS_WITH_FILES
+              : MAX_ATTEMPTS;
+      // Do not retry, because client writes may be blocked. After the failure, the resharding
+      // unblocks them and repeats its own stage.
+      case RESHARDING_STREAM_RECORDS -> 1;
+    };
   }
 }

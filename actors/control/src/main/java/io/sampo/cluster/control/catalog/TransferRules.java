@@ -11,16 +11,13 @@ import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
-import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
-import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -85,12 +82,16 @@ final class TransferRules {
     }
   }
 
-  /** Returns true if the shard could not be recovered without the peer's replica. */
+  /**
+   * Returns true if the shard could not be recovered without the peer's replica: it is the only one
+   * in sync, or none is and it is Initializing or a Listener.
+   */
   static boolean isLastSource(CollectionEntry entry, ShardId shard, PeerId peer) {
-    var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
-    entry.replicas(shard).forEach((holder, state) -> states.put(new PeerId(holder), state));
-    var committed = new ReplicaSet(new PeerId(0), states, Set.of(), 1); // as seen by no peer
-    return ReplicaRoutingAndConsistencyRules.isLastSource(committed, peer);
+    var active = entry.holders(shard, ReplicaState::isActive).toList();
+    var state = entry.replicas(shard).get(peer.value());
+    return active.isEmpty()
+        ? state == ReplicaState.INITIALIZING || state == ReplicaState.LISTENER
+        : active.equals(List.of(peer));
   }
 
   static void start(CatalogDraft draft, StartTransfer start) {
@@ -106,18 +107,19 @@ final class TransferRules {
     }
     assert !isLastSource(entry, shard, start.to()) : start + " would overwrite the last source";
     var target = entry.stateAt(start.to(), shard);
-    if (target.filter(ReplicaState::isActive).isEmpty()) {
-      addStart(draft, entry, start, start.method(), !start.sync() && target.isPresent());
-    } else if (start.sync()) {
-      // An in-sync target is never emptied: the source may fail at any moment, and the target would
-      // then have the last whole copy. A stream of records empties it, while files are replaced
-      // atomically.
-      boolean empties = start.method() == TransferMethod.STREAM_RECORDS;
-      addStart(draft, entry, start, empties ? TransferMethod.SNAPSHOT : start.method(), false);
-    } else {
+    boolean isInSync = target.filter(ReplicaState::isActive).isPresent();
+    if (isInSync && !start.sync()) {
       ReplicaCommandRules.drop(
           draft, new CatalogCommand.DropReplica(entry.uuid(), shard, start.from()));
+      return;
     }
+    // An in-sync target is never emptied: the source may fail at any moment, and the target would
+    // then have the last whole copy. A stream of records empties it, while files are replaced
+    // atomically.
+    boolean empties = isInSync && start.method() == TransferMethod.STREAM_RECORDS;
+    var method = empties ? TransferMethod.SNAPSHOT : start.method();
+    var asked = TransferEntry.startedBy(start, !start.sync() && target.isPresent());
+    addStart(draft, entry, asked.restarted(draft.next(), method));
   }
 
   private static void checkSource(CollectionEntry entry, ShardId shard, PeerId from) {
@@ -198,16 +200,6 @@ final class TransferRules {
     }
     var method = Objects.requireNonNullElse(policy.method(), TransferMethod.WAL_DELTA);
     start(draft, new StartTransfer(entry.uuid(), shard, from, to, true, method));
-  }
-
-  private static void addStart(
-      CatalogDraft draft,
-      CollectionEntry entry,
-      StartTransfer start,
-      TransferMethod method,
-      boolean replaces) {
-    addStart(
-        draft, entry, TransferEntry.startedBy(start, replaces).restarted(draft.next(), method));
   }
 
   static void addStart(CatalogDraft draft, CollectionEntry entry, TransferEntry transfer) {

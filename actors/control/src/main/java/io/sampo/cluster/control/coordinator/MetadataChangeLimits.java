@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.coordinator;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonToken;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -8,7 +10,10 @@ import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.payload.Payloads;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -37,6 +42,19 @@ final class MetadataChangeLimits {
    * may quote requests.
    */
   private static final int MAX_ERROR_CHARS = 4096;
+
+  /**
+   * The maximum JSON nesting depth: the limit for client requests, plus the levels added by the
+   * catalog records that wrap them.
+   */
+  private static final int MAX_DEPTH = Payloads.MAX_DEPTH + 16;
+
+  private static final JsonFactory PARSERS =
+      Payloads.JSON
+          .rebuild()
+          .streamReadConstraints(
+              Payloads.JSON.streamReadConstraints().rebuild().maxNestingDepth(MAX_DEPTH).build())
+          .build();
 
   private MetadataChangeLimits() {}
 
@@ -70,8 +88,27 @@ final class MetadataChangeLimits {
     return invalidValues(command, json).or(() -> dryRun(state, command, json));
   }
 
+  /**
+   * Returns the error for a value in the JSON that cannot be stored or sent to clients. REST and
+   * gRPC reject such values themselves, but an uploaded snapshot's settings may contain them.
+   */
   private static Optional<Rejection> invalidValues(CatalogCommand command, byte[] json) {
-    return MetadataJsonValidator.fault(json).map(fault -> invalid(command, fault));
+    try (var parser = PARSERS.createParser(new String(json, StandardCharsets.UTF_8))) {
+      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
+        if (isText && hasLoneSurrogate(parser.getText())) {
+          return Optional.of(invalid(command, "a string contains a lone surrogate"));
+        }
+      }
+      return Optional.empty();
+    } catch (IOException _) {
+      return Optional.of(
+          invalid(command, "values are nested more than " + Payloads.MAX_DEPTH + " levels deep"));
+    }
+  }
+
+  private static boolean hasLoneSurrogate(String text) {
+    return text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE);
   }
 
   /**

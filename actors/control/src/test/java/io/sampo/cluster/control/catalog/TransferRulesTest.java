@@ -39,6 +39,21 @@ class TransferRulesTest {
   }
 
   @Test
+  void theLastSourceIsTheOnlyCompleteOneOrWhoMayBecomeIt() {
+    assertThat(isLastSource(ACTIVE, PARTIAL)).isTrue();
+    assertThat(isLastSource(PARTIAL, ACTIVE)).isFalse();
+    assertThat(isLastSource(ACTIVE, ACTIVE)).isFalse();
+    assertThat(isLastSource(ReplicaState.INITIALIZING, DEAD)).isTrue();
+    assertThat(isLastSource(ReplicaState.LISTENER, DEAD)).isTrue();
+    assertThat(isLastSource(DEAD, DEAD)).isFalse();
+  }
+
+  private static boolean isLastSource(ReplicaState own, ReplicaState other) {
+    var entry = entry(with(List.of(Map.of(1L, own, 2L, other)), List.of()));
+    return TransferRules.isLastSource(entry, new ShardId(0), new PeerId(1));
+  }
+
+  @Test
   void aCopyLeavesItsSourceAndAMoveDoesNot() {
     var copied = after(TWO, copy(1, 3));
     assertThat(replicas(after(copied, new FinishTransfer(COLLECTION_ID, copied.index()))))

@@ -14,10 +14,12 @@ import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.ShardingMethod;
 import java.util.List;
 import java.util.Set;
@@ -118,7 +120,15 @@ class UnfilledRoutesTest {
         _ -> {
           throw new AssertionError("no shard is reached");
         },
-        _ -> new ReplicaSet(PEER, new TreeMap<>(ReplicaSet.BY_ID), Set.of(), 1));
+        _ ->
+            new ReplicaSet(
+                PEER,
+                new TreeMap<>(ReplicaSet.BY_ID),
+                Set.of(),
+                1,
+                ShardLeader.NONE,
+                CollectionSettings.DEFAULTS,
+                Set.of()));
   }
 
   private static ShardKeySelector selector(int tenant) {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.schema.CollectionSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +94,17 @@ class ShardKeyResolverTest {
   void aReplicaThatThisPeerDoesNotUseIsNone() {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
     states.put(new PeerId(1), ReplicaState.ACTIVE);
-    shards.put(T, List.of(new ReplicaSet(new PeerId(9), states, Set.of(new PeerId(1)), 1)));
+    shards.put(
+        T,
+        List.of(
+            new ReplicaSet(
+                new PeerId(9),
+                states,
+                Set.of(new PeerId(1)),
+                1,
+                ShardLeader.NONE,
+                CollectionSettings.DEFAULTS,
+                Set.of())));
     has(U, ReplicaState.ACTIVE);
     assertThat(readers(FALLBACK)).containsExactly(U);
     assertThat(writers(FALLBACK)).containsExactly(U);
@@ -144,7 +156,15 @@ class ShardKeyResolverTest {
       states.put(new PeerId(1 + states.size()), replica);
     }
     var all = new ArrayList<>(shards.getOrDefault(key, List.of()));
-    all.add(new ReplicaSet(new PeerId(9), states, Set.of(), 1));
+    all.add(
+        new ReplicaSet(
+            new PeerId(9),
+            states,
+            Set.of(),
+            1,
+            ShardLeader.NONE,
+            CollectionSettings.DEFAULTS,
+            Set.of()));
     shards.put(key, all);
   }
 }
