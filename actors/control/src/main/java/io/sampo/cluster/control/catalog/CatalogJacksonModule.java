@@ -1,14 +1,12 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -25,7 +23,6 @@ import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.VectorVersions;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -71,24 +68,10 @@ final class CatalogJacksonModule extends CodecModule {
     abstract Map<String, Object> values();
   }
 
-  /** Omits the indexes that are derived from the other fields. */
-  @JsonIgnoreProperties({"lookup", "replicaIndex"})
-  private interface IndexedMixin {}
-
-  /** Reads a persistent map like any other map. */
-  @SuppressWarnings("unused") // Jackson reads the annotations
-  private abstract static class PersistentMapMixin {
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    PersistentMapMixin(Map<?, ?> entries) {}
-  }
-
   CatalogJacksonModule() {
     super("sampo-values");
     setMixInAnnotation(FieldSchema.TextParams.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(FieldSchema.Params.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(CatalogState.class, IndexedMixin.class);
-    setMixInAnnotation(CollectionEntry.class, IndexedMixin.class);
-    setMixInAnnotation(PersistentMap.class, PersistentMapMixin.class);
     setMixInAnnotation(CollectionParams.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CollectionDiff.ParamsDiff.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CollectionConfig.class, CollectionConfigMixin.class);
@@ -116,15 +99,6 @@ final class CatalogJacksonModule extends CodecModule {
         JsonPath.class,
         (path, json) -> json.writeString(path.text()),
         json -> JsonPath.of(json.getText()));
-    addDeserializer(
-        ShardKeyList.class,
-        new JsonDeserializer<ShardKeyList>() {
-          @Override
-          public ShardKeyList deserialize(JsonParser json, DeserializationContext context)
-              throws IOException {
-            return ShardKeyList.copyOf(List.of(context.readValue(json, ShardKeyEntry[].class)));
-          }
-        });
     codec(ShardKey.class, CatalogJacksonModule::writeKey, CatalogJacksonModule::readKey);
     codec(
         Rejection.class,

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param outcomes the results of recent commands, for deduplication
  * @param lookup derived from the other components, and not serialized
  */
+@JsonIgnoreProperties("lookup")
 public record CatalogState(
     long index,
     PersistentMap<String, CollectionEntry> collections,

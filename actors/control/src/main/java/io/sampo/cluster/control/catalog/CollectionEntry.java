@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.shard.model.ReplicaId;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param epochs the fencing tokens by shard; shards without any are omitted
  * @param replicaIndex derived from {@code shards}, and not serialized
  */
+@JsonIgnoreProperties("replicaIndex")
 public record CollectionEntry(
     String name,
     UUID uuid,

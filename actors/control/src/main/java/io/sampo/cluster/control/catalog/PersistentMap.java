@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
@@ -61,6 +62,7 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> implements Sort
     this.root = root;
   }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private PersistentMap(Map<K, V> entries) {
     this(naturalOrder(), build(List.copyOf(inNaturalOrder(entries).entrySet())));
   }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import io.sampo.storage.model.ShardKey;
 import java.util.AbstractList;
 import java.util.Iterator;
@@ -32,6 +33,7 @@ public final class ShardKeyList extends AbstractList<ShardKeyEntry> {
     this.byShard = byShard;
   }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static ShardKeyList copyOf(List<ShardKeyEntry> keys) {
     var list = EMPTY;
     for (var key : keys) {
