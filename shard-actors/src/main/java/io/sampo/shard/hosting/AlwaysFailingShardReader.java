@@ -1,7 +1,6 @@
 package io.sampo.shard.hosting;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -21,7 +20,7 @@ record AlwaysFailingShardReader(String reason) implements LocalShardReader {
   }
 
   private RejectedException rejected(ShardReadRequest<?> request) {
-    return new RejectedException(new Rejection.Internal(text(name(request), reason)));
+    return RejectedException.internal(text(name(request), reason));
   }
 
   private static String name(ShardReadRequest<?> request) {

@@ -16,7 +16,6 @@ import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
@@ -40,8 +39,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String reason, boolean isBl
         ReplicaStats,
         ReplicaFreshness {
   private RejectedException rejected(String operation) {
-    return new RejectedException(
-        new Rejection.Internal(AlwaysFailingShardReader.text(operation, reason)));
+    return RejectedException.internal(AlwaysFailingShardReader.text(operation, reason));
   }
 
   private <T> CompletionStage<T> rejectedLater(String operation) {

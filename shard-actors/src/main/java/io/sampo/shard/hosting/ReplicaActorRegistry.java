@@ -104,35 +104,26 @@ final class ReplicaActorRegistry {
   }
 
   void markCaughtUp(ReplicaId id) {
-    var known = running.get(id);
-    if (known != null) {
-      known.replica().freshness().markCaughtUp();
-    }
+    ifRunning(id, known -> known.replica().freshness().markCaughtUp());
   }
 
   /** Applies changed collection settings to the replica's engine. */
   void configure(ReplicaLifecycleState hosted) {
-    var known = running.get(hosted.id());
-    if (hosted.applyConfig() && known != null) {
-      known.replica().engine().configure(hosted.desired().config());
+    if (hosted.applyConfig()) {
+      ifRunning(
+          hosted.id(), known -> known.replica().engine().configure(hosted.desired().config()));
     }
   }
 
   /** Makes the replica compare its schema with the catalog's. */
   void reconcile(ReplicaId id) {
-    var known = running.get(id);
-    if (known != null) {
-      known.replica().reconcile();
-    }
+    ifRunning(id, known -> known.replica().reconcile());
   }
 
   /** Flushes and stops the actor. Updates wait until it is started again. */
   void pause(ReplicaId id) {
-    var known = running.get(id);
-    if (known != null) {
-      known.replica().pause();
-      stop(id);
-    }
+    ifRunning(id, known -> known.replica().pause());
+    stop(id);
   }
 
   /** Rejects further requests and stops the actor, after a flush if it is still wanted. */
@@ -160,17 +151,18 @@ final class ReplicaActorRegistry {
    * command.
    */
   void kill(ReplicaId id) {
+    ifRunning(id, known -> context.stop(known.actor()));
+  }
+
+  private void ifRunning(ReplicaId id, Consumer<Running> action) {
     var known = running.get(id);
     if (known != null) {
-      context.stop(known.actor());
+      action.accept(known);
     }
   }
 
   private void tell(ReplicaId id, ShardReplica.Command command) {
-    var known = running.get(id);
-    if (known != null) {
-      known.actor().tell(command);
-    }
+    ifRunning(id, known -> known.actor().tell(command));
   }
 
   /** Removes a replica whose actor has stopped and whose engine is closed. */

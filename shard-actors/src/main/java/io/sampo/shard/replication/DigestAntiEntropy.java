@@ -253,12 +253,13 @@ public final class DigestAntiEntropy {
      * replica that still lacks operations is left for {@link AntiEntropy} to repair.
      */
     private CompletionStage<Void> again(DigestPair first) {
-      var paused = new CompletableFuture<Void>();
       return logged()
-          .thenCompose(before -> {
-            dependencies.scheduler().later(RECHECK_DELAY, () -> paused.complete(null));
-            return paused.thenCompose(_ -> logged()).thenApply(now -> now.covers(before));
-          })
+          .thenCompose(before ->
+              dependencies
+                  .scheduler()
+                  .pause(RECHECK_DELAY)
+                  .thenCompose(_ -> logged())
+                  .thenApply(now -> now.covers(before)))
           .thenComposeAsync(
               complete ->
                   complete ? digests().thenCompose(later -> repairIfDiverged(first, later)) : DONE,

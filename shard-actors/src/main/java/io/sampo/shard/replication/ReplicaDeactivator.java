@@ -44,7 +44,6 @@ public final class ReplicaDeactivator {
   private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(100);
 
   private final ReplicaSetTracker sets;
-  private final ReplicaMetadataView committed;
   private final DeadProposer declaring;
   private final ReplicaClient client;
   private final ClusterMembershipView peers;
@@ -81,14 +80,12 @@ public final class ReplicaDeactivator {
 
   public ReplicaDeactivator(
       ReplicaSetTracker sets,
-      ReplicaMetadataView committed,
       DeadProposer declaring,
       ReplicaClient client,
       ClusterMembershipView peers,
       Scheduler scheduler,
       Executor executor) {
     this.sets = sets;
-    this.committed = committed;
     this.declaring = declaring;
     this.client = client;
     this.peers = peers;
@@ -147,7 +144,9 @@ public final class ReplicaDeactivator {
       return CompletableFuture.failedFuture(new TimeoutException(NO_MAJORITY));
     }
     var done =
-        committed.await(() -> !isOpen(replica, peer), PROPOSAL_TIMEOUT).toCompletableFuture();
+        sets.committed()
+            .await(() -> !isOpen(replica, peer), PROPOSAL_TIMEOUT)
+            .toCompletableFuture();
     failWithoutQuorum(done);
     return done;
   }

@@ -110,8 +110,7 @@ record ReplicaExchange(
     return Futures.results(fetches)
         .thenAccept(complete -> {
           if (hasHalves && complete.contains(false)) {
-            throw new RejectedException(
-                new Rejection.ShardUnavailable("its replicas are merging their writes"));
+            throw RejectedException.shardUnavailable("its replicas are merging their writes");
           }
         });
   }

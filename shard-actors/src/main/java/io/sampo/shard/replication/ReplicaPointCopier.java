@@ -9,8 +9,6 @@ import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.replication.ReplicationComponents.Dependencies;
-import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
@@ -238,15 +236,13 @@ public final class ReplicaPointCopier {
      * are few.
      */
     private List<ReplicatedPoint> withMissingWrites(List<ReplicatedPoint> points) {
-      var ids = points.stream().map(ReplicatedPoint::id).collect(Collectors.toUnmodifiableSet());
+      var ids = points.stream().map(ReplicatedPoint::id).toList();
       var here =
           local
               .reads()
               .data()
               .readSync(
-                  new ShardReadRequest.ReadPointStates(
-                      null, points.size(), Filter.must(new Condition.HasId(ids))),
-                  Deadline.in("Transfer", PAGE_TIMEOUT))
+                  ShardReadRequest.ReadPointStates.of(ids), Deadline.in("Transfer", PAGE_TIMEOUT))
               .stream()
               .collect(Collectors.toMap(ReplicatedPoint::id, ReplicatedPoint::stamps));
       var foreign = sets.committed().foreign(id);

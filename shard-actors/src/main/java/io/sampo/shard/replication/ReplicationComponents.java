@@ -26,7 +26,6 @@ public record ReplicationComponents(
    * @param executor may block on other peers
    */
   public record Dependencies(
-      ReplicaMetadataView agreed,
       ReplicaDeactivator.DeadProposer declaring,
       LeaderElector elector,
       ClusterMembershipView peers,
@@ -44,14 +43,8 @@ public record ReplicationComponents(
     var scheduler = dependencies.scheduler();
     var executor = dependencies.executor();
     var deactivation =
-        new ReplicaDeactivator(
-            sets,
-            dependencies.agreed(),
-            dependencies.declaring(),
-            client,
-            peers,
-            scheduler,
-            executor);
+        new ReplicaDeactivator(sets, dependencies.declaring(), client, peers, scheduler, executor);
+
     var catchUp = new WalCatchUp(replicas, sets, client);
     var caughtUp = new StaleReplicaReadGuard(sets, catchUp, deactivation, dependencies);
     var exchange = new ReplicaExchange(sets, catchUp, client, deactivation, peers);

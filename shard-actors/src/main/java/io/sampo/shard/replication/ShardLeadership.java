@@ -117,13 +117,7 @@ public final class ShardLeadership {
                 known != null && (!known.isDone() || holds(id, local, known)) ? known : fresh);
     if (term == fresh) {
       claim(id, local, seenEpoch, MAX_ROUNDS)
-          .whenComplete((claimed, failure) -> {
-            if (failure == null) {
-              fresh.complete(claimed);
-            } else {
-              fresh.completeExceptionally(Futures.cause(failure));
-            }
-          });
+          .whenComplete((claimed, failure) -> Futures.complete(fresh, claimed, failure));
     }
     return term.thenApply(Term::epoch);
   }

@@ -46,7 +46,6 @@ class ReplicaDeactivatorTest {
   private final ReplicaDeactivator deactivation =
       new ReplicaDeactivator(
           sets,
-          committed,
           (_, peer, _, _, _) -> {
             claims.add(peer);
             return CompletableFuture.failedFuture(new TimeoutException("not now"));
@@ -92,7 +91,6 @@ class ReplicaDeactivatorTest {
     var deactivator =
         new ReplicaDeactivator(
             new ReplicaSetTracker(degraded, SELF, true),
-            degraded,
             (_, _, _, _, _) -> applied,
             client,
             peers,

@@ -207,13 +207,7 @@ class WriteCoordinatorTest {
       var client = stub(ReplicaClient.class, _ -> new CompletableFuture<>());
       var deactivator =
           new ReplicaDeactivator(
-              sets,
-              committed,
-              (_, _, _, _, _) -> new CompletableFuture<>(),
-              client,
-              peers,
-              this,
-              this);
+              sets, (_, _, _, _, _) -> new CompletableFuture<>(), client, peers, this, this);
       coordinator = new WriteCoordinator(sets, deactivator, peers, this);
     }
 

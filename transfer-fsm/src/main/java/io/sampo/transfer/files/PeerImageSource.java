@@ -4,7 +4,6 @@ import io.sampo.runtime.Futures;
 import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -61,8 +60,7 @@ record PeerImageSource(
       }
       var content = Futures.join(oldest.content());
       if (!content.hasRemaining()) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable("peer " + peer + " has released the frozen files"));
+        throw RejectedException.shardUnavailable("peer " + peer + " has released the frozen files");
       }
       sink.accept(oldest.chunk(), content);
       free.add(oldest.buffer());

@@ -101,9 +101,8 @@ public final class ReplicaFileCopier {
   private static Throwable explain(Throwable failure) {
     return Futures.cause(failure) instanceof StorageException e
             && e.getCause() instanceof NoSuchFileException missing
-        ? new RejectedException(
-            new Rejection.ShardUnavailable(
-                "the replica was recreated during the download, without " + missing.getFile()))
+        ? RejectedException.shardUnavailable(
+            "the replica was recreated during the download, without " + missing.getFile())
         : failure;
   }
 
@@ -172,9 +171,8 @@ public final class ReplicaFileCopier {
     boolean run() {
       if (!files.isTransferTarget(id)) {
         // A stale request: the transfer has passed this stage, possibly under a new coordinator.
-        throw new RejectedException(
-            new Rejection.Precondition(
-                "the replica of shard " + id.shard() + " is not the target of a file copy"));
+        throw RejectedException.precondition(
+            "the replica of shard " + id.shard() + " is not the target of a file copy");
       }
       var now = progress.get(id);
       if (now == null || now.transfer() != transfer) {
@@ -218,10 +216,8 @@ public final class ReplicaFileCopier {
       long free = Math.max(0, files.freeBytes() - reservedByOthers());
       if (bytes > free) {
         discard(id);
-        throw new RejectedException(
-            new Rejection.InsufficientStorage(
-                "shard %s takes %d bytes more, and %d are free"
-                    .formatted(id.shard(), bytes, free)));
+        throw RejectedException.insufficientStorage(
+            "shard %s takes %d bytes more, and %d are free".formatted(id.shard(), bytes, free));
       }
     }
 

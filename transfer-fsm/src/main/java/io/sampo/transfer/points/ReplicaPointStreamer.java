@@ -10,7 +10,6 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -167,8 +166,7 @@ public final class ReplicaPointStreamer {
         .find(source)
         .filter(replica -> replica.isOpen() && replica.state().isActive())
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.Precondition("no active local replica of shard " + source.shard())));
+            RejectedException.precondition("no active local replica of shard " + source.shard()));
   }
 
   private final class Step {

@@ -186,7 +186,7 @@ final class DataPlane {
                 executors.restores()));
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
-    replication = newReplication(sets, committed);
+    replication = newReplication(sets);
     expiredPoints = newExpiredPointDeleter();
     eraser =
         new DeletedDataEraser(
@@ -274,12 +274,10 @@ final class DataPlane {
     return new Tenant(tenantOf(id).keys(), id.shard().value() + 1L);
   }
 
-  private ReplicationComponents newReplication(
-      ReplicaSetTracker sets, CatalogReplicaMetadataView committed) {
+  private ReplicationComponents newReplication(ReplicaSetTracker sets) {
     return ReplicationComponents.of(
         sets,
         new ReplicationComponents.Dependencies(
-            committed,
             services.commands()::declareDead,
             services.commands()::claimLeadership,
             services.peers(),

@@ -122,7 +122,6 @@ final class SimulatedPeerProcess {
         ReplicationComponents.of(
             sets,
             new ReplicationComponents.Dependencies(
-                committed,
                 commands::declareDead,
                 commands::claimLeadership,
                 view,

@@ -77,6 +77,10 @@ public record CollectionConfig(
     return copy(params.createdAt(micros), optimizers, settings, versions);
   }
 
+  public CollectionConfig withParams(CollectionParams other) {
+    return copy(other, optimizers, settings, versions);
+  }
+
   public CollectionConfig withShardNumber(int shards) {
     return copy(params.withShardNumber(shards), optimizers, settings, versions);
   }

@@ -33,15 +33,13 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   @Override
   @SuppressWarnings("ReferenceEquality") // a later entry may equal an earlier one
   public BooleanSupplier watch(ReplicaId id) {
-    var start = catalog.state().collection(id.collection()).orElse(null);
-    return () -> catalog.state().collection(id.collection()).orElse(null) == start;
+    var start = collectionOf(id).orElse(null);
+    return () -> collectionOf(id).orElse(null) == start;
   }
 
   @Override
   public Optional<CommittedShardMetadata> shard(ReplicaId id) {
-    return catalog
-        .state()
-        .collection(id.collection())
+    return collectionOf(id)
         .map(entry ->
             new CommittedShardMetadata(
                 entry.name(),
@@ -60,12 +58,14 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
 
   @Override
   public boolean hasOthers(ReplicaId id, PeerId self) {
-    return catalog
-        .state()
-        .collection(id.collection())
+    return collectionOf(id)
         .map(entry -> entry.replicas(id.shard()))
         .filter(states -> states.size() > (states.containsKey(self.value()) ? 1 : 0))
         .isPresent();
+  }
+
+  private Optional<CollectionEntry> collectionOf(ReplicaId id) {
+    return catalog.state().collection(id.collection());
   }
 
   private static ShardLeader leader(ShardEpochs epochs) {
@@ -80,7 +80,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
 
   @Override
   public Predicate<PointId> foreignOrLeaving(ReplicaId id) {
-    var entry = catalog.state().collection(id.collection()).orElse(null);
+    var entry = collectionOf(id).orElse(null);
     var change = entry == null ? null : entry.resharding();
     if (entry == null
         || change == null
@@ -106,9 +106,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   }
 
   private Optional<HashRing> reshardedRing(ReplicaId id) {
-    return catalog
-        .state()
-        .collection(id.collection())
+    return collectionOf(id)
         .filter(entry -> entry.ring() != 0 || entry.resharding() != null)
         .filter(entry -> entry.hasShard(id.shard()))
         .map(entry -> ring(entry, id.shard()));

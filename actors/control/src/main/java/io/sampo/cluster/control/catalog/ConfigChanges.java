@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
+import static io.sampo.storage.model.RejectedException.badInput;
+
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UnknownVector;
 import io.sampo.storage.schema.CollectionConfig;
@@ -77,6 +79,10 @@ final class ConfigChanges {
     return merged;
   }
 
+  private static <T> @Nullable T orElse(@Nullable T given, @Nullable T old) {
+    return given == null ? old : given;
+  }
+
   private static VectorParams mergeDense(VectorParams old, VectorDiff diff) {
     return new VectorParams(
         old.size(),
@@ -86,8 +92,8 @@ final class ConfigChanges {
             : diff.hnswConfig()
                 .over(old.hnswConfig() == null ? HnswConfig.UNSET : old.hnswConfig()),
         merge(old.quantizationConfig(), diff.quantization()),
-        diff.onDisk() == null ? old.onDisk() : diff.onDisk(),
-        diff.memory() == null ? old.memory() : diff.memory(),
+        orElse(diff.onDisk(), old.onDisk()),
+        orElse(diff.memory(), old.memory()),
         old.datatype(),
         old.multivector());
   }
@@ -97,16 +103,13 @@ final class ConfigChanges {
     var newIndex = diff.index();
     var index =
         newIndex == null || oldIndex == null
-            ? (newIndex == null ? oldIndex : newIndex)
+            ? orElse(newIndex, oldIndex)
             : new SparseVectorParams.Index(
-                newIndex.fullScanThreshold() == null
-                    ? oldIndex.fullScanThreshold()
-                    : newIndex.fullScanThreshold(),
-                newIndex.onDisk() == null ? oldIndex.onDisk() : newIndex.onDisk(),
-                newIndex.memory() == null ? oldIndex.memory() : newIndex.memory(),
-                newIndex.datatype() == null ? oldIndex.datatype() : newIndex.datatype());
-    return new SparseVectorParams(
-        index, diff.modifier() == null ? old.modifier() : diff.modifier());
+                orElse(newIndex.fullScanThreshold(), oldIndex.fullScanThreshold()),
+                orElse(newIndex.onDisk(), oldIndex.onDisk()),
+                orElse(newIndex.memory(), oldIndex.memory()),
+                orElse(newIndex.datatype(), oldIndex.datatype()));
+    return new SparseVectorParams(index, orElse(diff.modifier(), old.modifier()));
   }
 
   private static CollectionParams merge(
@@ -122,11 +125,11 @@ final class ConfigChanges {
         old.shardingMethod(),
         Objects.requireNonNullElse(diff.replicationFactor(), old.replicationFactor()),
         Objects.requireNonNullElse(diff.writeConsistencyFactor(), old.writeConsistencyFactor()),
-        diff.readFanOutFactor() == null ? old.readFanOutFactor() : diff.readFanOutFactor(),
-        diff.readFanOutDelayMs() == null ? old.readFanOutDelayMs() : diff.readFanOutDelayMs(),
+        orElse(diff.readFanOutFactor(), old.readFanOutFactor()),
+        orElse(diff.readFanOutDelayMs(), old.readFanOutDelayMs()),
         Objects.requireNonNullElse(diff.onDiskPayload(), old.onDiskPayload()),
-        diff.payloadMemory() == null ? old.payloadMemory() : diff.payloadMemory(),
-        diff.idTracker() == null ? old.idTracker() : diff.idTracker(),
+        orElse(diff.payloadMemory(), old.payloadMemory()),
+        orElse(diff.idTracker(), old.idTracker()),
         old.createdMicros(),
         diff.replicationFactor() == null || old.factorSource() == null
             ? old.factorSource()
@@ -144,7 +147,7 @@ final class ConfigChanges {
 
   private static @Nullable StrictModeConfig merge(
       @Nullable StrictModeConfig old, @Nullable StrictModeConfig diff) {
-    return diff == null || old == null ? (diff == null ? old : diff) : diff.over(old);
+    return diff == null || old == null ? orElse(diff, old) : diff.over(old);
   }
 
   private static @Nullable Map<String, @Nullable Object> metadata(
@@ -205,10 +208,6 @@ final class ConfigChanges {
     };
   }
 
-  private static RejectedException badInput(String text) {
-    return RejectedException.badInput(text);
-  }
-
   /** Removes a named vector, if it exists. */
   static CollectionConfig dropVector(CollectionConfig config, String name) {
     var vectors = new LinkedHashMap<>(config.params().vectors().byName());
@@ -221,16 +220,6 @@ final class ConfigChanges {
 
   private static CollectionConfig withVectors(
       CollectionConfig config, VectorsConfig vectors, Map<String, SparseVectorParams> sparse) {
-    return new CollectionConfig(
-        merge(config.params(), vectors, sparse, null),
-        config.hnsw(),
-        config.optimizers(),
-        config.wal(),
-        config.quantization(),
-        config.strictMode(),
-        config.metadata(),
-        config.rescoring(),
-        config.settings(),
-        config.versions());
+    return config.withParams(merge(config.params(), vectors, sparse, null));
   }
 }

@@ -70,7 +70,8 @@ final class ForkRules {
     var fork = new RestoreEntry.Source.Fork(source.uuid(), source.name(), 0);
     var job = new RestoreEntry.Job(start.job(), fork);
     var step = new RestoreEntry.Step(start.peer(), RestoreStage.COPYING, 0, shards);
-    var restore = new RestoreEntry(job, step, since, since, true, true, null);
+    var restore =
+        new RestoreEntry(job, step, since, since, true, true, null, List.of(), true, List.of());
     draft.add(new CatalogEvent.RestoreChanged(since, name, restore));
   }
 

@@ -44,17 +44,6 @@ public record RestoreEntry(
     missing = missing == null ? List.of() : List.copyOf(missing);
   }
 
-  public RestoreEntry(
-      Job job,
-      Step step,
-      long started,
-      long since,
-      boolean created,
-      boolean incomplete,
-      @Nullable Rejection error) {
-    this(job, step, started, since, created, incomplete, error, List.of(), created, List.of());
-  }
-
   /** The shard ids from {@code first} to {@code last}, inclusive. */
   public record ShardRange(int first, int last) {}
 

@@ -32,7 +32,8 @@ public record ShardEpochs(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaced,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RetiredShard> retired,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MigratedShard> migrated) {
-  public static final ShardEpochs NONE = new ShardEpochs(0, 0, 0);
+  public static final ShardEpochs NONE =
+      new ShardEpochs(0, 0, 0, new TreeMap<>(), false, List.of(), List.of());
 
   public ShardEpochs {
     inherited =
@@ -40,10 +41,6 @@ public record ShardEpochs(
             inherited == null ? new TreeMap<>() : new TreeMap<>(inherited));
     retired = retired == null ? List.of() : List.copyOf(retired);
     migrated = migrated == null ? List.of() : List.copyOf(migrated);
-  }
-
-  public ShardEpochs(long incarnation, long epoch, long leader) {
-    this(incarnation, epoch, leader, new TreeMap<>(), false, List.of(), List.of());
   }
 
   /** Returns the earliest incarnation whose files on this peer still hold the shard's data. */

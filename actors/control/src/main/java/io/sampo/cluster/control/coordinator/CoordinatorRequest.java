@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A catalog command addressed to the coordinator.
+ * A catalog command addressed to the coordinator. It travels as JSON, so fields may only be added.
  *
  * @param id an idempotency key, equal in all retries
  * @param origin the peer whose clock defines the deadline

@@ -38,7 +38,9 @@ record HeartbeatBundle(
     var bytes = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(bytes)) {
       out.writeByte(FORMAT);
-      write(out, own);
+      var heartbeat = own.toBytes();
+      out.writeShort(heartbeat.length);
+      out.write(heartbeat);
       out.writeBoolean(subscribes);
       out.writeLong(coordinator.map(MemberId::value).orElse(0L));
       out.writeInt(0); // the length of a list that the table has replaced
@@ -48,12 +50,6 @@ record HeartbeatBundle(
       throw new UncheckedIOException(e);
     }
     return bytes.toByteArray();
-  }
-
-  private static void write(DataOutputStream out, Heartbeat heartbeat) throws IOException {
-    var bytes = heartbeat.toBytes();
-    out.writeShort(bytes.length);
-    out.write(bytes);
   }
 
   /** Decodes the output of {@link #toBytes}, or returns empty if it is malformed. */

@@ -69,7 +69,7 @@ public final class RaftJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    var head = access.metadata().state().journal();
+    var head = access.state().journal();
     return head.fencingToken() == access.fencingToken()
         ? Futures.successful(head.sequence())
         : Futures.failed(

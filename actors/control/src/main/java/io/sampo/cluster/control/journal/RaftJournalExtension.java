@@ -13,7 +13,6 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.ExtensionIdProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,24 +33,18 @@ public final class RaftJournalExtension implements Extension {
    */
   private static final int MAX_FENCED_ATTEMPTS = 8;
 
-  private volatile @Nullable RaftProposalClient log;
-  private volatile @Nullable ClusterStateHolder metadata;
+  private volatile @Nullable Connection connection;
   private volatile @Nullable Long held;
-  private volatile @Nullable UUID self;
   private volatile int rejections;
 
-  private static final class Id extends AbstractExtensionId<RaftJournalExtension>
-      implements ExtensionIdProvider {
+  private record Connection(RaftProposalClient log, ClusterStateHolder metadata, UUID self) {}
+
+  private static final class Id extends AbstractExtensionId<RaftJournalExtension> {
     private static final Id INSTANCE = new Id();
 
     @Override
     public RaftJournalExtension createExtension(ExtendedActorSystem system) {
       return new RaftJournalExtension();
-    }
-
-    @Override
-    public Id lookup() {
-      return INSTANCE;
     }
   }
 
@@ -65,9 +58,7 @@ public final class RaftJournalExtension implements Extension {
    * @param self a unique id of this actor system
    */
   public void connect(RaftProposalClient log, ClusterStateHolder metadata, UUID self) {
-    this.log = log;
-    this.metadata = metadata;
-    this.self = self;
+    connection = new Connection(log, metadata, self);
   }
 
   /**
@@ -83,7 +74,7 @@ public final class RaftJournalExtension implements Extension {
   /** Makes this coordinator the journal's only writer and waits until all entries are applied. */
   CompletionStage<RaftApplyResult.Acquired> acquire() {
     return log()
-        .submit(new RaftLogOperation.Acquire(held, connected(self)), LIMIT)
+        .submit(new RaftLogOperation.Acquire(held, connected().self()), LIMIT)
         .thenCompose(logged ->
             switch (logged.response()) {
               case RaftApplyResult.Acquired acquired -> {
@@ -130,7 +121,7 @@ public final class RaftJournalExtension implements Extension {
 
   /** Returns this peer's cluster state, which has all removals that the coordinator knows. */
   public ClusterState state() {
-    return metadata().state();
+    return connected().metadata().state();
   }
 
   long fencingToken() {
@@ -141,18 +132,15 @@ public final class RaftJournalExtension implements Extension {
     return fencingToken;
   }
 
-  ClusterStateHolder metadata() {
-    return connected(metadata);
-  }
-
   private RaftProposalClient log() {
-    return connected(log);
+    return connected().log();
   }
 
-  private static <T> T connected(@Nullable T value) {
-    if (value == null) {
+  private Connection connected() {
+    var known = connection;
+    if (known == null) {
       throw new IllegalStateException("the journal is not connected to a log");
     }
-    return value;
+    return known;
   }
 }

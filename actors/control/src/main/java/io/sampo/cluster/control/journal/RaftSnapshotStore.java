@@ -23,7 +23,7 @@ public final class RaftSnapshotStore extends SnapshotStore {
         access
             .acquire()
             .thenApply(acquired -> {
-              var state = access.metadata().state();
+              var state = access.state();
               return acquired.sequence() == 0
                   ? Optional.empty()
                   : Optional.of(

@@ -107,7 +107,7 @@ class RestoreRulesTest {
   @Test
   void aRestoreThatFailedUnderRelease03LeavesItsNewCollectionOpen() throws IOException {
     var json = CatalogCodec.newMapper();
-    var failed = new RestoreEntry(JOB, FAILED, 1, 1, true, true, ERROR);
+    var failed = new RestoreEntry(JOB, FAILED, 1, 1, true, true, ERROR, List.of(), true, List.of());
     ObjectNode stored = json.valueToTree(failed);
     assertThat(json.treeToValue(stored, RestoreEntry.class).fillsCollection()).isTrue();
 

@@ -23,7 +23,6 @@ public final class StubReplication {
     return ReplicationComponents.of(
         new ReplicaSetTracker(committed, self, true),
         new ReplicationComponents.Dependencies(
-            committed,
             (_, _, _, _, _) ->
                 CompletableFuture.failedFuture(new TimeoutException("no coordinator")),
             (_, _, _, _) -> CompletableFuture.failedFuture(new TimeoutException("no coordinator")),

@@ -325,7 +325,10 @@ final class ReshardingStageRunner {
    */
   private CompletionStage<Void> gatherAll(ShardId shard) {
     Function<PeerId, CompletionStage<Void>> lacking =
-        peer -> reject("the replica of shard %s on peer %s is not complete".formatted(shard, peer));
+        peer ->
+            CompletableFuture.failedFuture(
+                RejectedException.shardUnavailable(
+                    "the replica of shard %s on peer %s is not complete".formatted(shard, peer)));
     return each(
             withoutListeners(
                 holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER)),
@@ -415,7 +418,8 @@ final class ReshardingStageRunner {
         .min(
             Comparator.comparing((PeerId peer) -> !port.canWork(peer))
                 .thenComparing(port::isListener))
-        .orElseThrow(() -> rejected("shard " + shard + " has no active replica"));
+        .orElseThrow(
+            () -> RejectedException.shardUnavailable("shard " + shard + " has no active replica"));
   }
 
   private List<PeerId> withoutListeners(List<PeerId> peers) {
@@ -449,13 +453,5 @@ final class ReshardingStageRunner {
       done = done.thenCompose(_ -> work.apply(one));
     }
     return done;
-  }
-
-  private static RejectedException rejected(String reason) {
-    return RejectedException.shardUnavailable(reason);
-  }
-
-  private static CompletionStage<Void> reject(String reason) {
-    return CompletableFuture.failedFuture(rejected(reason));
   }
 }

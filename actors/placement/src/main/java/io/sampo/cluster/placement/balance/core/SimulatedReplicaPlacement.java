@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -273,23 +274,15 @@ final class SimulatedReplicaPlacement {
   }
 
   private void put(ReplicaId id, PeerId peer) {
-    var shard = shard(id);
+    var shard = Objects.requireNonNull(shards.get(id));
     shard.replicas.put(peer, ReplicaHealth.COMPLETE);
     count(shard, peer, 1);
   }
 
   private void take(ReplicaId id, PeerId peer) {
-    var shard = shard(id);
+    var shard = Objects.requireNonNull(shards.get(id));
     shard.replicas.remove(peer);
     count(shard, peer, -1);
-  }
-
-  private Shard shard(ReplicaId id) {
-    var shard = shards.get(id);
-    if (shard == null) {
-      throw new IllegalStateException("no shard " + id);
-    }
-    return shard;
   }
 
   private void count(Shard shard, PeerId peer, int replicas) {
