@@ -41,13 +41,13 @@ import io.sampo.node.jvm.OpenReplicaLimit;
 import io.sampo.node.metrics.KamonMetricsRegistry;
 import io.sampo.node.metrics.ProcessMetrics;
 import io.sampo.node.network.OutboundConnector;
+import io.sampo.node.network.TlsFiles;
 import io.sampo.node.startup.ClusterJoinSettings;
 import io.sampo.node.startup.StartFailure;
 import io.sampo.node.telemetry.HostTelemetryReader;
 import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
 import io.sampo.node.telemetry.ProcessTelemetryReader;
-import io.sampo.node.tls.ApiTlsEngineFactory;
-import io.sampo.node.tls.MutualTlsEngineFactory;
+import io.sampo.node.tls.TlsEngineFactory;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.keyless.ClientScope;
@@ -189,12 +189,9 @@ final class ModuleSettingsFactory {
     }
   }
 
-  private static PeerTlsEngineFactory security(TlsConfig.Peers tls) throws StartFailure {
+  private static PeerTlsEngineFactory security(TlsFiles tls) throws StartFailure {
     try {
-      return new MutualTlsEngineFactory(
-          new MutualTlsEngineFactory.Files(tls.certificate(), tls.key(), tls.authority()),
-          tls.reload(),
-          System::nanoTime);
+      return new TlsEngineFactory(tls, System::nanoTime);
     } catch (IOException | GeneralSecurityException e) {
       throw new StartFailure("The certificates of peers cannot be used: " + e.getMessage(), e);
     }
@@ -234,14 +231,11 @@ final class ModuleSettingsFactory {
         clients, settings.keyless().origins(), settings.get(ServiceKeys.HOST), hasTls);
   }
 
-  private static Supplier<SSLEngine> engines(TlsConfig.Clients tls, LocalNode node)
-      throws StartFailure {
+  private static Supplier<SSLEngine> engines(TlsFiles tls, LocalNode node) throws StartFailure {
     try {
-      var engines =
-          new ApiTlsEngineFactory(
-              tls.certificate(), tls.key(), tls.clients(), tls.reload(), System::nanoTime);
+      var engines = new TlsEngineFactory(tls, System::nanoTime);
       node.watchCertificates(engines::certificates);
-      return engines;
+      return engines::acceptingClient;
     } catch (IOException | GeneralSecurityException e) {
       throw new StartFailure(
           "The certificate of " + TlsConfig.CLIENT_TLS + " cannot be used: " + e, e);

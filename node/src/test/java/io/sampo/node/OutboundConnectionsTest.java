@@ -13,7 +13,6 @@ import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.network.ClientSslContexts;
 import io.sampo.node.network.OutboundConnector;
 import io.sampo.node.network.TestCertificates;
-import io.sampo.node.tls.MutualTlsEngineFactory;
 import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +39,7 @@ class OutboundConnectionsTest {
   private static final String PROXY_CREDENTIALS = "Proxy-Authorization: Basic bWU6cEBzcw==";
 
   @TempDir static Path folder;
-  private static MutualTlsEngineFactory.Files files;
+  private static TestCertificates.PemFiles files;
   private static StartedNode node;
   private static RestClient client;
 

@@ -8,7 +8,8 @@ import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
-import io.sampo.node.tls.MutualTlsEngineFactory;
+import io.sampo.node.network.TlsFiles;
+import io.sampo.node.tls.TlsEngineFactory;
 import io.sampo.runtime.keyless.KeylessClients;
 import java.io.IOException;
 import java.net.Socket;
@@ -68,11 +69,12 @@ final class PeerProbe {
       return Optional.empty();
     }
     var files =
-        new MutualTlsEngineFactory.Files(
+        new TlsFiles(
             Path.of(folder, "VALID.crt"),
             Path.of(folder, "peer.key"),
-            Path.of(folder, "trusted.crt"));
-    return Optional.of(new MutualTlsEngineFactory(files, Optional.empty(), System::nanoTime));
+            Optional.of(Path.of(folder, "trusted.crt")),
+            Optional.empty());
+    return Optional.of(new TlsEngineFactory(files, System::nanoTime));
   }
 
   private static boolean askStatus(PeerNetwork network, PeerAddress target) {

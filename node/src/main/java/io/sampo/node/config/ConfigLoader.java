@@ -2,8 +2,6 @@ package io.sampo.node.config;
 
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.node.network.OutboundSettings;
-import io.sampo.node.network.ProxyVariables;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.io.SourceCheckout;
@@ -111,9 +109,7 @@ public final class ConfigLoader {
             InferenceConfig.of(merged),
             RemotesConfig.of(merged),
             tracing,
-            new OutboundSettings(
-                ProxyVariables.of(environment),
-                TlsConfig.ofOutbound(merged, workingFolder, environment)));
+            TlsConfig.ofOutbound(merged, workingFolder, environment));
     var config = settings.config();
     checkPaths(config);
     var storageFault = folderFault(config, StorageKeys.STORAGE_PATH);

@@ -10,6 +10,7 @@ import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.standby.remote.RemoteSettings;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.network.OutboundSettings;
+import io.sampo.node.network.TlsFiles;
 import io.sampo.node.tracing.TracingSettings;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
@@ -30,8 +31,8 @@ public record NodeSettings(
     ApiKeyAuthenticator clientKeys,
     PeerApiKeys peerKeys,
     KeylessConfig keyless,
-    Optional<TlsConfig.Clients> clientTls,
-    Optional<TlsConfig.Peers> peerTls,
+    Optional<TlsFiles> clientTls,
+    Optional<TlsFiles> peerTls,
     Optional<BucketSettings> bucket,
     CollectionDefaults defaults,
     OptimizersConfig optimizersOverwrite,
@@ -61,6 +62,6 @@ public record NodeSettings(
 
   /** Returns true if a client with a certificate is served from any address. */
   public boolean trustsCertificates() {
-    return clientTls.flatMap(TlsConfig.Clients::clients).isPresent() && keyless.chosen().isEmpty();
+    return clientTls.flatMap(TlsFiles::authority).isPresent() && keyless.chosen().isEmpty();
   }
 }

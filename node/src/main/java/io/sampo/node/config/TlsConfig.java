@@ -6,9 +6,11 @@ import static io.sampo.runtime.settings.ConfigType.seconds;
 
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.node.network.ClientSslContexts;
-import io.sampo.node.network.OutboundTls;
+import io.sampo.node.network.OutboundSettings;
 import io.sampo.node.network.PemFileReader;
+import io.sampo.node.network.ProxyVariables;
 import io.sampo.node.network.SystemAuthorities;
+import io.sampo.node.network.TlsFiles;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.io.IOException;
@@ -37,19 +39,6 @@ public final class TlsConfig {
 
   private static final List<ConfigKey<Optional<String>>> OWN = List.of(CERT, KEY);
   private static final List<ConfigKey<Optional<String>>> ALL = List.of(CERT, KEY, CA_CERT);
-
-  /**
-   * The PEM files for TLS with clients.
-   *
-   * @param key the certificate's private key
-   * @param clients the CA for client certificates; empty if none are required
-   * @param reload interval after which the files are read again; empty for never
-   */
-  public record Clients(
-      Path certificate, Path key, Optional<Path> clients, Optional<Duration> reload) {}
-
-  /** The PEM files for TLS between peers, which trust what {@code authority} has issued. */
-  public record Peers(Path certificate, Path key, Path authority, Optional<Duration> reload) {}
 
   private TlsConfig() {}
 
@@ -98,44 +87,41 @@ public final class TlsConfig {
    * Returns the TLS files for peer connections, if TLS is enabled for them. A standalone node has
    * them if they are valid, because it may have to ask the peers of its former cluster.
    */
-  static Optional<Peers> ofPeers(MergedConfig from, Path workingFolder) {
+  static Optional<TlsFiles> ofPeers(MergedConfig from, Path workingFolder) {
     return areForPeers(from)
             || (from.get(ClusterKeys.P2P_TLS) && fault(from, workingFolder, ALL).isEmpty())
-        ? Optional.of(
-            new Peers(
-                file(from, workingFolder, CERT),
-                file(from, workingFolder, KEY),
-                file(from, workingFolder, CA_CERT),
-                from.get(CERT_TTL)))
+        ? Optional.of(files(from, workingFolder, true))
         : Optional.empty();
   }
 
   /** Returns the TLS files for client connections, if TLS is enabled for them. */
-  static Optional<Clients> ofClients(MergedConfig from, Path workingFolder) {
+  static Optional<TlsFiles> ofClients(MergedConfig from, Path workingFolder) {
     return from.get(CLIENT_TLS)
-        ? Optional.of(
-            new Clients(
-                file(from, workingFolder, CERT),
-                file(from, workingFolder, KEY),
-                from.get(VERIFY_CLIENTS)
-                    ? Optional.of(file(from, workingFolder, CA_CERT))
-                    : Optional.empty(),
-                from.get(CERT_TTL)))
+        ? Optional.of(files(from, workingFolder, from.get(VERIFY_CLIENTS)))
         : Optional.empty();
   }
 
   /**
-   * Returns the TLS files for snapshot URLs and buckets. As in Qdrant, a node that requires client
-   * certificates presents its own.
+   * Returns the proxies and TLS files for snapshot URLs and buckets. As in Qdrant, a node that
+   * requires client certificates presents its own.
    */
-  static OutboundTls.Settings ofOutbound(
+  static OutboundSettings ofOutbound(
       MergedConfig from, Path workingFolder, Map<String, String> environment) {
-    return new OutboundTls.Settings(
+    return new OutboundSettings(
+        ProxyVariables.of(environment),
         SystemAuthorities.of(environment),
         from.get(CA_CERT).map(_ -> file(from, workingFolder, CA_CERT)),
         ofClients(from, workingFolder)
-            .filter(tls -> tls.clients().isPresent())
+            .filter(tls -> tls.authority().isPresent())
             .map(tls -> new ClientSslContexts.Identity(tls.certificate(), tls.key())),
+        from.get(CERT_TTL));
+  }
+
+  private static TlsFiles files(MergedConfig from, Path workingFolder, boolean hasAuthority) {
+    return new TlsFiles(
+        file(from, workingFolder, CERT),
+        file(from, workingFolder, KEY),
+        hasAuthority ? Optional.of(file(from, workingFolder, CA_CERT)) : Optional.empty(),
         from.get(CERT_TTL));
   }
 

@@ -5,7 +5,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.node.config.NodeSettings;
-import io.sampo.node.config.TlsConfig;
+import io.sampo.node.network.TlsFiles;
 import io.sampo.runtime.IpNetwork;
 import io.sampo.runtime.keyless.ClientScope;
 import java.net.InetAddress;
@@ -61,7 +61,7 @@ public final class StartSummary {
     if (settings.clientKeys().areRequired()) {
       credentials.add("an API key");
     }
-    if (settings.clientTls().flatMap(TlsConfig.Clients::clients).isPresent()) {
+    if (settings.clientTls().flatMap(TlsFiles::authority).isPresent()) {
       credentials.add("a client certificate");
     }
     var needs =

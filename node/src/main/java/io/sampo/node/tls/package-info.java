@@ -1,6 +1,6 @@
 /**
  * The TLS engines of the client and peer ports. Must not depend on settings or topology. Start with
- * {@link ApiTlsEngineFactory}.
+ * {@link TlsEngineFactory}.
  */
 @NullMarked
 package io.sampo.node.tls;

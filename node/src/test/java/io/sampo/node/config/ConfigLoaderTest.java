@@ -17,6 +17,7 @@ import io.sampo.cluster.backup.store.S3Encryption;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.network.TestCertificates;
+import io.sampo.node.network.TlsFiles;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.transfer.model.TransferMethod;
@@ -315,7 +316,7 @@ class ConfigLoaderTest {
                 + " tls.key is not given");
     assertThat(usable(tls("node.crt", "node.key", null)).settings().clientTls())
         .contains(
-            new TlsConfig.Clients(
+            new TlsFiles(
                 folder.resolve("node.crt"),
                 folder.resolve("node.key"),
                 Optional.empty(),
@@ -466,10 +467,10 @@ class ConfigLoaderTest {
 
     assertThat(usable(tls("peer.crt", "peer.key", "ca.crt")).settings().peerTls())
         .contains(
-            new TlsConfig.Peers(
+            new TlsFiles(
                 folder.resolve("peer.crt"),
                 folder.resolve("peer.key"),
-                folder.resolve("ca.crt"),
+                Optional.of(folder.resolve("ca.crt")),
                 Optional.of(Duration.ofHours(1))));
   }
 

@@ -2,7 +2,6 @@ package io.sampo.node.network;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.node.tls.MutualTlsEngineFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +16,9 @@ import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Generates certificate authorities and X.509 certificates (RFC 5280) for tests. */
@@ -61,12 +62,19 @@ public final class TestCertificates {
     }
   }
 
+  /** The files of an issued certificate. */
+  public record PemFiles(Path certificate, Path key, Path authority) {
+    public TlsFiles reloadedAfter(Optional<Duration> reload) {
+      return new TlsFiles(certificate, key, Optional.of(authority), reload);
+    }
+  }
+
   /** An issued certificate with its key pair. */
   public record Issued(Authority authority, String name, KeyPair keys, byte[] certificate) {
     /** Writes {@code name.crt}, {@code name.key} and the authority's {@code .crt}. */
-    public MutualTlsEngineFactory.Files write(Path folder) {
+    public PemFiles write(Path folder) {
       var files =
-          new MutualTlsEngineFactory.Files(
+          new PemFiles(
               folder.resolve(name + ".crt"),
               folder.resolve(name + ".key"),
               folder.resolve(authority.name() + ".crt"));

@@ -65,7 +65,7 @@ class ConnectErrorTest {
     var files = issued.write(Files.createTempDirectory(folder, "peer"));
     Files.writeString(files.authority(), trusted.pem());
     return peer(
-        Optional.of(new MutualTlsEngineFactory(files, Optional.empty(), System::nanoTime)),
+        Optional.of(new TlsEngineFactory(files.reloadedAfter(Optional.empty()), System::nanoTime)),
         PeerAuthenticationPolicy.NONE);
   }
 

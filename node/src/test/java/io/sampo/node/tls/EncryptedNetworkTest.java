@@ -75,7 +75,8 @@ class EncryptedNetworkTest {
 
   private Optional<PeerTlsEngineFactory> tls() throws Exception {
     var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
-    return Optional.of(new MutualTlsEngineFactory(files, Optional.empty(), System::nanoTime));
+    return Optional.of(
+        new TlsEngineFactory(files.reloadedAfter(Optional.empty()), System::nanoTime));
   }
 
   @ParameterizedTest

@@ -41,14 +41,11 @@ public final class ClientSslContexts {
 
   static SSLContext create(Collection<X509Certificate> trusted, Optional<Identity> identity)
       throws IOException, GeneralSecurityException {
-    var context = SSLContext.getInstance("TLS");
-    context.init(
+    return PemKeyStores.context(
         identity.isEmpty()
             ? readJvmKeyStore()
             : PemKeyStores.keyManagers(identity.get().certificate(), identity.get().key()),
-        PemKeyStores.trustManagers(trusted),
-        null);
-    return context;
+        trusted);
   }
 
   /**

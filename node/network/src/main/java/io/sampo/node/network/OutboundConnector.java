@@ -8,30 +8,41 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies a node's proxy variables and certificates to its requests. Thread-safe. */
 public final class OutboundConnector implements HttpConnector {
-  private final ProxyVariables proxies;
-  private final OutboundTls tls;
+  private static final Logger LOG = LoggerFactory.getLogger(OutboundConnector.class);
+
+  private final OutboundSettings settings;
+  private final LongSupplier nanoTime;
+  private @Nullable ReloadingSslContext context;
 
   /** The JDK reuses a connection only for the same authenticator. */
   private final Map<HttpProxy, Authenticator> authenticators = new ConcurrentHashMap<>();
 
   public OutboundConnector(OutboundSettings settings, LongSupplier nanoTime) {
-    proxies = settings.proxies();
-    tls = new OutboundTls(settings.tls(), nanoTime);
+    this.settings = settings;
+    this.nanoTime = nanoTime;
   }
 
   @Override
   public HttpURLConnection open(URI url) throws IOException {
-    var proxy = proxies.select(url);
+    var proxy = settings.proxies().select(url);
     var connection = proxy.isPresent() ? openThrough(proxy.get(), url) : DEFAULT.open(url);
     if (connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(tls.socketFactory());
+      secure.setSSLSocketFactory(socketFactory());
     }
     return connection;
   }
@@ -42,7 +53,7 @@ public final class OutboundConnector implements HttpConnector {
    */
   @Override
   public HttpURLConnection open(URI url, InetSocketAddress approved) throws IOException {
-    if (proxies.select(url).isPresent() || "https".equalsIgnoreCase(url.getScheme())) {
+    if (settings.proxies().select(url).isPresent() || "https".equalsIgnoreCase(url.getScheme())) {
       return open(url);
     }
     if (approved.isUnresolved()) {
@@ -69,5 +80,30 @@ public final class OutboundConnector implements HttpConnector {
           .ifPresent(value -> connection.setRequestProperty("Proxy-Authorization", value));
     }
     return connection;
+  }
+
+  /** Returns the socket factory for a new request. The first call loads the TLS files. */
+  private synchronized SSLSocketFactory socketFactory() throws IOException {
+    if (context == null) {
+      try {
+        context = new ReloadingSslContext(this::load, settings.reload(), nanoTime);
+      } catch (GeneralSecurityException e) {
+        throw new IOException("Cannot load the TLS files: " + e.getMessage(), e);
+      }
+    }
+    return context.socketFactory();
+  }
+
+  private SSLContext load() throws IOException, GeneralSecurityException {
+    var trusted = new HashSet<>(settings.system().read());
+    if (settings.authority().isPresent()) {
+      try {
+        trusted.addAll(PemFileReader.certificates(settings.authority().get()));
+      } catch (IOException | CertificateException e) {
+        // Qdrant's sample configuration names a file that most installations lack.
+        LOG.warn("Ignoring tls.ca_cert for snapshot URLs and buckets: {}", e.toString());
+      }
+    }
+    return ClientSslContexts.create(trusted, settings.identity());
   }
 }

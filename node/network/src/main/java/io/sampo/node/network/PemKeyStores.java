@@ -8,7 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Loads PEM files into the in-memory key stores that an {@code SSLContext} needs. */
@@ -33,8 +33,8 @@ final class PemKeyStores {
     return factory.getKeyManagers();
   }
 
-  /** Returns trust managers that accept only these CAs. */
-  static TrustManager[] trustManagers(Collection<X509Certificate> authorities)
+  /** Returns a context that presents these keys, and accepts only these CAs. */
+  static SSLContext context(KeyManager[] keys, Collection<X509Certificate> authorities)
       throws IOException, GeneralSecurityException {
     var store = empty();
     for (var certificate : authorities) {
@@ -42,7 +42,9 @@ final class PemKeyStores {
     }
     var factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(store);
-    return factory.getTrustManagers();
+    var context = SSLContext.getInstance("TLS");
+    context.init(keys, factory.getTrustManagers(), null);
+    return context;
   }
 
   private static KeyStore empty() throws IOException, GeneralSecurityException {

@@ -2,12 +2,8 @@ package io.sampo.node.network;
 
 import io.sampo.runtime.CertificateTerm;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -39,58 +35,6 @@ public final class ReloadingSslContext {
 
     default String describe() {
       return "the TLS files";
-    }
-  }
-
-  /**
-   * The PEM files of a context.
-   *
-   * @param certificate the certificate chain to present
-   * @param key its private key
-   * @param authority one or more CA certificates; empty if clients present no certificate
-   */
-  public record Files(Path certificate, Path key, Optional<Path> authority) implements Loader {
-    @Override
-    public String describe() {
-      return certificate + " and its key";
-    }
-
-    /**
-     * Lists the chain and one CA: the newest that has issued the chain, or else the newest of all.
-     * A bundle may keep expired CAs that nothing depends on.
-     */
-    @Override
-    public List<CertificateTerm> certificates() throws IOException, GeneralSecurityException {
-      var chain = PemFileReader.certificates(certificate);
-      var terms = new ArrayList<CertificateTerm>();
-      chain.forEach(one -> terms.add(term(one, certificate)));
-      if (authority.isPresent()) {
-        var issuer = chain.getLast().getIssuerX500Principal();
-        PemFileReader.certificates(authority.get()).stream()
-            .max(
-                Comparator.comparing(
-                        (X509Certificate one) -> one.getSubjectX500Principal().equals(issuer))
-                    .thenComparing(X509Certificate::getNotAfter))
-            .ifPresent(one -> terms.add(term(one, authority.get())));
-      }
-      return List.copyOf(terms);
-    }
-
-    private static CertificateTerm term(X509Certificate certificate, Path file) {
-      return new CertificateTerm(
-          "%s in %s".formatted(certificate.getSubjectX500Principal().getName(), file),
-          certificate.getNotAfter().toInstant());
-    }
-
-    @Override
-    public SSLContext load() throws IOException, GeneralSecurityException {
-      var context = SSLContext.getInstance("TLS");
-      context.init(
-          PemKeyStores.keyManagers(certificate, key),
-          PemKeyStores.trustManagers(
-              authority.isPresent() ? PemFileReader.certificates(authority.get()) : List.of()),
-          null);
-      return context;
     }
   }
 

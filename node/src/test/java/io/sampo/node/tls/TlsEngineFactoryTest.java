@@ -23,24 +23,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests peer TLS with in-memory handshakes. */
-class MutualTlsEngineFactoryTest {
+class TlsEngineFactoryTest {
   private static final Authority AUTHORITY = TestCertificates.authority("ca");
   private static final Duration HOUR = Duration.ofHours(1);
 
   @TempDir Path folder = Path.of(".");
   private final AtomicLong nanos = new AtomicLong();
 
-  private MutualTlsEngineFactory tls(MutualTlsEngineFactory.Files files) throws Exception {
-    return new MutualTlsEngineFactory(files, Optional.of(HOUR), nanos::get);
+  private TlsEngineFactory tls(TestCertificates.PemFiles files) throws Exception {
+    return new TlsEngineFactory(files.reloadedAfter(Optional.of(HOUR)), nanos::get);
   }
 
-  private MutualTlsEngineFactory tls(Issued issued) throws Exception {
+  private TlsEngineFactory tls(Issued issued) throws Exception {
     return tls(issued.write(folder));
   }
 
   /** Performs a handshake, and returns the client's name as seen by the server. */
-  private static String shake(MutualTlsEngineFactory from, MutualTlsEngineFactory to)
-      throws SSLException {
+  private static String shake(TlsEngineFactory from, TlsEngineFactory to) throws SSLException {
     return shake(from.connecting("b", 1), to.accepting("a", 1));
   }
 
@@ -126,7 +125,7 @@ class MutualTlsEngineFactoryTest {
     AUTHORITY.issue("any", "EC").write(folder);
     var delegated =
         tls(
-            new MutualTlsEngineFactory.Files(
+            new TestCertificates.PemFiles(
                 files.certificate(), files.key(), folder.resolve("ca.crt")));
 
     assertThat(shake(delegated, tls(AUTHORITY.issue("b", "EC")))).isEqualTo("CN=leaf");
@@ -139,7 +138,7 @@ class MutualTlsEngineFactoryTest {
     // The intruder trusts the cluster's CA, but presents a certificate from another CA.
     var intruder =
         tls(
-            new MutualTlsEngineFactory.Files(
+            new TestCertificates.PemFiles(
                 foreign.certificate(), foreign.key(), folder.resolve("ca.crt")));
 
     assertThatThrownBy(() -> shake(intruder, own)).isInstanceOf(SSLException.class);
@@ -167,7 +166,7 @@ class MutualTlsEngineFactoryTest {
     Files.writeString(folder.resolve("ca.crt"), AUTHORITY.pem());
     var intruder =
         tls(
-            new MutualTlsEngineFactory.Files(
+            new TestCertificates.PemFiles(
                 files.certificate(), files.key(), folder.resolve("ca.crt")));
 
     assertThatThrownBy(() -> shake(intruder, own)).isInstanceOf(SSLException.class);
@@ -222,7 +221,7 @@ class MutualTlsEngineFactoryTest {
   @Test
   void withoutATimeFilesAreReadOnce() throws Exception {
     var files = AUTHORITY.issue("peer", "EC").write(folder);
-    var own = new MutualTlsEngineFactory(files, Optional.empty(), nanos::get);
+    var own = new TlsEngineFactory(files.reloadedAfter(Optional.empty()), nanos::get);
     Files.delete(files.key());
     nanos.addAndGet(Long.MAX_VALUE);
     assertThat(shake(own, own)).isEqualTo("CN=peer");
