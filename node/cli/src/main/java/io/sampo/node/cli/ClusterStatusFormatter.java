@@ -3,15 +3,17 @@ package io.sampo.node.cli;
 import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
 import static io.sampo.node.cli.terminal.TerminalTextFormatter.number;
 
-import io.sampo.node.cli.admin.ClosedReplicas;
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.node.cli.admin.ClusterReport;
 import io.sampo.node.cli.admin.StandbyReport;
 import io.sampo.node.cli.terminal.Table;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +21,29 @@ import org.jspecify.annotations.Nullable;
 record ClusterStatusFormatter(ClusterReport report) {
   private static final String NONE = "-";
 
+  private record ReplicaKey(String collection, int shard, long peer) {}
+
   List<String> lines() {
     return lines(List.of());
   }
 
-  List<String> linesWithReplicas(ClosedReplicas closed) {
-    return lines(replicas(closed));
+  List<String> linesWithReplicas(ClusterOverview overview) {
+    return lines(replicas(closedReplicas(overview)));
+  }
+
+  /** Returns the replicas that have closed their files because they are idle. */
+  private static Set<ReplicaKey> closedReplicas(ClusterOverview overview) {
+    var closed = new HashSet<ReplicaKey>();
+    for (var collection : overview.collections()) {
+      for (var shard : collection.shards()) {
+        for (var replica : shard.replicas()) {
+          if (replica.closed()) {
+            closed.add(new ReplicaKey(collection.name(), shard.shardId(), replica.peerId()));
+          }
+        }
+      }
+    }
+    return closed;
   }
 
   private List<String> lines(List<String> replicas) {
@@ -99,7 +118,7 @@ record ClusterStatusFormatter(ClusterReport report) {
     return table.lines();
   }
 
-  private List<String> replicas(ClosedReplicas closed) {
+  private List<String> replicas(Set<ReplicaKey> closed) {
     var notes =
         report.peers().stream()
             .filter(peer -> !peer.up())
@@ -108,6 +127,7 @@ record ClusterStatusFormatter(ClusterReport report) {
     var table = new Table("COLLECTION", "SHARD", "KEY", "PEER", "STATE").alignRight("SHARD");
     for (var collection : report.collections()) {
       for (var replica : collection.layout().replicas()) {
+        var key = new ReplicaKey(collection.name(), replica.shardId(), replica.peerId());
         table.add(
             collection.name(),
             replica.shardId(),
@@ -115,7 +135,7 @@ record ClusterStatusFormatter(ClusterReport report) {
             replica.peerId(),
             replica.state()
                 + notes.getOrDefault(replica.peerId(), "")
-                + (closed.contains(collection.name(), replica) ? " (closed)" : ""));
+                + (closed.contains(key) ? " (closed)" : ""));
       }
     }
     return table.lines();

@@ -1,5 +1,8 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.number;
+
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.failure.CommandFailure;
@@ -16,6 +19,7 @@ import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
+import io.sampo.node.cli.terminal.Table;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,7 +136,7 @@ final class ImportCommand extends ClientCommand {
                         + IF_UNFINISHED);
               }
             });
-    session.result(report, ImportReportFormatter.lines(report));
+    session.result(report, describe(report));
     if (report.equal()) {
       return CommandExitCode.OK;
     }
@@ -181,5 +185,39 @@ final class ImportCommand extends ClientCommand {
               .toList());
     }
     return new Importer(from, target, poller, parallel).run(plan, verify ? 0 : passes);
+  }
+
+  private static List<String> describe(ImportReport report) {
+    var table =
+        new Table("COLLECTION", "POINTS", "WRITTEN", "DELETED", "RESULT")
+            .alignRight("POINTS", "WRITTEN", "DELETED");
+    var differences = new ArrayList<String>();
+    for (var result : report.collections()) {
+      table.add(
+          result.name(),
+          number(result.points()),
+          number(result.written()),
+          number(result.deleted()),
+          verdict(result));
+      result.differences().forEach(line -> differences.add("! " + result.name() + ": " + line));
+    }
+    var lines = new ArrayList<>(table.lines());
+    lines.add("");
+    lines.addAll(differences);
+    lines.add(
+        report.equal()
+            ? "The target equals the source in "
+                + count(report.collections().size(), "collection")
+                + "."
+            : "The target differs from the source.");
+    return lines;
+  }
+
+  private static String verdict(ImportReport.CollectionResult result) {
+    if (result.missing() + result.extra() + result.changed() > 0) {
+      return "%s missing, %s extra, %s changed"
+          .formatted(number(result.missing()), number(result.extra()), number(result.changed()));
+    }
+    return result.differences().isEmpty() ? "equal" : "differs";
   }
 }

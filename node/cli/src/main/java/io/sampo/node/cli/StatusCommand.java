@@ -1,6 +1,5 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.cli.admin.ClosedReplicas;
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.session.Session;
@@ -34,7 +33,7 @@ final class StatusCommand extends AdminCommand {
     session.result(
         report,
         replicas
-            ? formatter.linesWithReplicas(ClosedReplicas.read(session.client()))
+            ? formatter.linesWithReplicas(ClusterInspector.overview(session.client()))
             : formatter.lines());
     return switch (report.health()) {
       case HEALTHY -> CommandExitCode.OK;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.ScheduleStatus;
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.upkeep.IssueReport;
@@ -35,6 +37,9 @@ public final class ClusterInspector {
   /** Begins the id of an issue that counts in its collection's health. */
   private static final String INCOMPLETE_RESTORE = "INCOMPLETE_RESTORE/";
 
+  private static final BalanceReport NO_PLAN =
+      new BalanceReport(BalanceMode.OFF, 0, List.of(), List.of(), List.of());
+
   private final RestClient client;
   private final Membership cluster;
   private final JsonNode peerTelemetry;
@@ -43,7 +48,7 @@ public final class ClusterInspector {
   private final Set<Long> learners;
   private final Set<Long> draining;
   private final Set<Long> hosts;
-  private final JsonNode plan;
+  private final BalanceReport plan;
   private final List<IssueReport> issues;
   private final PeerFaults faults;
   private final List<Problem> problems = new ArrayList<>();
@@ -59,12 +64,9 @@ public final class ClusterInspector {
     overview = whole.peers();
     collectionOverviews = whole.collections();
     learners = peersWith(peer -> !peer.voter());
-    plan = cluster.enabled() ? client.get("/cluster/plan") : MissingNode.getInstance();
+    plan = cluster.enabled() ? client.get(Rebalancer.PLAN, BalanceReport.class) : NO_PLAN;
     draining =
-        plan.path("draining")
-            .valueStream()
-            .map(drain -> drain.path("peer_id").asLong())
-            .collect(Collectors.toSet());
+        plan.draining().stream().map(BalanceReport.Drain::peerId).collect(Collectors.toSet());
     hosts = new HashSet<>(cluster.peers().keySet());
     hosts.removeAll(draining);
     hosts.removeAll(peersWith(ClusterOverview.Peer::listener));
@@ -80,7 +82,7 @@ public final class ClusterInspector {
         .collect(Collectors.toSet());
   }
 
-  static ClusterOverview overview(RestClient client) {
+  public static ClusterOverview overview(RestClient client) {
     return client.get("/cluster/overview", ClusterOverview.class);
   }
 
@@ -113,18 +115,13 @@ public final class ClusterInspector {
       }
     }
     var peers = new ArrayList<ClusterReport.Peer>();
-    cluster
-        .peers()
-        .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
+    cluster.peers().forEach((id, uri) -> peers.add(peer(id, uri, collections)));
     peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
     problems.addAll(0, ClusterHealthRules.formerPeers(cluster, collections));
     problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers, faults));
     long waiting =
-        plan.path("steps")
-            .valueStream()
-            .filter(step ->
-                !step.path("automatic").asBoolean()
-                    && isShown(step.path("collection").textValue(), named))
+        plan.steps().stream()
+            .filter(step -> !step.automatic() && isShown(step.collection(), named))
             .count();
     if (waiting > 0) {
       problems.add(
@@ -178,8 +175,7 @@ public final class ClusterInspector {
     return collection == null || named.isEmpty() || named.contains(collection);
   }
 
-  private ClusterReport.Peer peer(
-      long id, String uri, boolean draining, List<CollectionReport> collections) {
+  private ClusterReport.Peer peer(long id, String uri, List<CollectionReport> collections) {
     var role = peerTelemetry.at("/" + id + "/details/role");
     boolean isStalled = faults.hangs(id);
     long replicas =
@@ -197,7 +193,7 @@ public final class ClusterInspector {
         role.isTextual() && !isStalled ? role.asText().toLowerCase(Locale.ROOT) : null,
         !learners.contains(id),
         id == cluster.self(),
-        draining,
+        draining.contains(id),
         replicas,
         overview.stream()
             .filter(peer -> peer.peerId() == id && peer.listener())
@@ -273,11 +269,9 @@ public final class ClusterInspector {
   }
 
   private boolean isPlanned(String collection) {
-    return plan.path("auto").asText().equals("on")
-        || plan.path("steps")
-            .valueStream()
-            .filter(step -> step.path("collection").asText().equals(collection))
-            .anyMatch(step -> step.path("automatic").asBoolean());
+    return plan.auto() == BalanceMode.ON
+        || plan.steps().stream()
+            .anyMatch(step -> step.automatic() && collection.equals(step.collection()));
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.io.function.IOFunction;
 
 /** The destination of an export. A regular file gets its name only when it is complete. */
 public final class ExportFile {
@@ -42,13 +43,8 @@ public final class ExportFile {
     return write(stream -> exporter.writeTo(stream, format), name);
   }
 
-  /** Writes to a stream, closes it, and returns the number of items. */
-  @FunctionalInterface
-  interface Content {
-    long writeTo(OutputStream stream) throws IOException;
-  }
-
-  static long write(Content content, String name) {
+  /** {@code content} writes to a stream, closes it, and returns the number of items. */
+  static long write(IOFunction<OutputStream, Long> content, String name) {
     try {
       if (name.equals("-")) {
         return write(content, name, new FileOutputStream(FileDescriptor.out));
@@ -115,10 +111,11 @@ public final class ExportFile {
     }
   }
 
-  private static long write(Content content, String name, OutputStream file) throws IOException {
+  private static long write(IOFunction<OutputStream, Long> content, String name, OutputStream file)
+      throws IOException {
     try (file) {
       boolean compresses = name.toLowerCase(Locale.ROOT).endsWith(".gz");
-      return content.writeTo(
+      return content.apply(
           compresses
               ? new GZIPOutputStream(file, BUFFER_BYTES)
               : new BufferedOutputStream(file, BUFFER_BYTES));

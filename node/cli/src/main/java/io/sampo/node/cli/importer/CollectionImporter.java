@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * The steps of importing one collection. Each step rereads the collection definitions, because they
@@ -17,6 +18,23 @@ record CollectionImporter(
     ImportRestClient target,
     String name,
     CollectionImportCounters tally) {
+  private static final String MARKER_PREFIX = "sampo-import-";
+
+  /**
+   * Returns the alias that marks a target collection as being imported. If it exists, an
+   * interrupted import resumes without asking for confirmation. Deleting the collection also
+   * deletes the alias.
+   */
+  static String marker(ImportSource source, String sourceName, String targetName) {
+    return MARKER_PREFIX
+        + UUID.nameUUIDFromBytes(
+            PointJsonCodec.utf8(String.join("\0", source.location(), sourceName, targetName)));
+  }
+
+  private static boolean isMarker(String alias) {
+    return alias.matches(MARKER_PREFIX + "[-0-9a-f]{36}");
+  }
+
   long estimatedPoints() {
     return source.describe(sourceName).points();
   }
@@ -29,7 +47,7 @@ record CollectionImporter(
     if (!exists) {
       target.create(name, source.describe(sourceName).unrestricted());
     }
-    target.putAlias(ImportInProgressMarker.of(source, sourceName, name), name);
+    target.putAlias(marker(source, sourceName, name), name);
   }
 
   /**
@@ -89,7 +107,7 @@ record CollectionImporter(
     without(present, aliases)
         .forEach(alias ->
             differences.add(
-                ImportInProgressMarker.matches(alias)
+                isMarker(alias)
                     ? "an import is unfinished"
                     : "alias '" + alias + "' is only on the target"));
     if (wanted.deferredPoints() > 0) {
@@ -119,7 +137,7 @@ record CollectionImporter(
   private List<String> wantedAliases(List<String> present) {
     var aliases =
         source.aliases().filter(_ -> name.equals(sourceName)).map(this::ownAliases).orElse(present);
-    return aliases.stream().filter(alias -> !ImportInProgressMarker.matches(alias)).toList();
+    return aliases.stream().filter(alias -> !isMarker(alias)).toList();
   }
 
   private List<String> ownAliases(Map<String, String> aliases) {

@@ -55,7 +55,7 @@ public record ImportPlan(
       check.collection(
           collection,
           pair.getValue(),
-          ImportInProgressMarker.of(source, pair.getKey(), pair.getValue()));
+          CollectionImporter.marker(source, pair.getKey(), pair.getValue()));
       points += collection.points();
       if (collection.partial()) {
         warnings.add(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.Aliases;
+import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.collection.CollectionClient;
@@ -53,9 +54,7 @@ public final class ImportRestClient extends ImportSource {
 
   @Override
   List<String> collections() {
-    return get("/collections").path("collections").findValuesAsText("name").stream()
-        .sorted()
-        .toList();
+    return retry(() -> ClusterInspector.collectionNames(client));
   }
 
   @Override
@@ -130,17 +129,13 @@ public final class ImportRestClient extends ImportSource {
     retry(() -> client.post("/collections/aliases", body));
   }
 
-  private JsonNode get(String path) {
-    return retry(() -> client.get(path));
-  }
-
   /**
    * Sends a GET request. Returns a JSON MissingNode if the API key lacks permission or a proxy
    * blocks the request.
    */
   private JsonNode getIfAllowed(String path) {
     try {
-      return get(path);
+      return retry(() -> client.get(path));
     } catch (ImportException e) {
       if (e.kind().isTransient()) {
         throw e;

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.commons.io.file.PathUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +92,7 @@ final class OrphanImportReader {
       } else if (ReplicaCopies.hasSavedWal(LocalDisk.INSTANCE, shard.getValue())) {
         rebuild(shard.getValue(), copy, config);
       } else {
-        copy(shard.getValue(), copy);
+        PathUtils.copyDirectory(shard.getValue(), copy);
       }
     }
     var collection =
@@ -140,14 +141,6 @@ final class OrphanImportReader {
                 manifest.schema().shapes(),
                 manifest.schema().versions(),
                 PayloadIndexBuilder.schemas(manifest.indexes())));
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      for (var file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
   }
 
   /**

@@ -6,8 +6,7 @@ import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,20 +17,18 @@ import org.jspecify.annotations.Nullable;
 /** Collects the rows that were not loaded, as JSON Lines. */
 final class RejectsFile implements AutoCloseable {
   private final Path path;
-  private final FileChannel channel;
+  private final OutputStream out;
 
   /** Creates the file, or empties it. */
   RejectsFile(Path path) {
     this.path = path;
     try {
-      channel =
-          FileChannel.open(
-              path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
       if (Files.isRegularFile(path)) {
-        channel.truncate(0);
+        Files.write(path, new byte[0]);
       }
+      out = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (IOException e) {
-      throw failure(path, e);
+      throw failure(e);
     }
   }
 
@@ -43,17 +40,14 @@ final class RejectsFile implements AutoCloseable {
     entry.put("column", fault.column());
     entry.put("error", fault.reason());
     entry.put("data", row.values());
-    var line = ByteBuffer.wrap((JsonValues.toText(entry) + "\n").getBytes(UTF_8));
     try {
-      while (line.hasRemaining()) {
-        channel.write(line);
-      }
+      out.write((JsonValues.toText(entry) + "\n").getBytes(UTF_8));
     } catch (IOException e) {
-      throw failure(path, e);
+      throw failure(e);
     }
   }
 
-  private static CommandFailure failure(Path path, IOException cause) {
+  private CommandFailure failure(IOException cause) {
     return CommandFailure.ofFile(
         "Cannot write " + path, cause, "Name another file with --rejects.");
   }
@@ -61,9 +55,9 @@ final class RejectsFile implements AutoCloseable {
   @Override
   public void close() {
     try {
-      channel.close();
+      out.close();
     } catch (IOException e) {
-      throw failure(path, e);
+      throw failure(e);
     }
   }
 }

@@ -89,17 +89,10 @@ public final class ConnectionOptions {
           && uri.getFragment() == null) {
         return uri;
       }
-      throw invalidUrl(origin);
-    } catch (URISyntaxException e) {
-      throw invalidUrl(origin);
+    } catch (URISyntaxException _) {
+      // The error below omits the URL, which may contain a password.
     }
-  }
-
-  /**
-   * Returns the error for an invalid URL. The message omits the URL, which may contain a password.
-   */
-  private static CommandFailure invalidUrl(String origin) {
-    return CommandFailure.usage(
+    throw CommandFailure.usage(
         origin + " is not a valid server address",
         "Use http://HOST:PORT or https://HOST:PORT, without credentials or a query.");
   }

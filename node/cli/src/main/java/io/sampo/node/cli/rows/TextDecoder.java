@@ -5,12 +5,12 @@ import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +47,11 @@ final class TextDecoder {
 
   /** Returns up to {@code limit} characters without consuming them. */
   static String peek(BufferedReader text, int limit) throws IOException {
-    var chars = CharBuffer.allocate(limit);
+    var chars = new char[limit];
     text.mark(limit + 1);
-    int read = 0;
-    while (read >= 0 && chars.hasRemaining()) {
-      read = text.read(chars);
-    }
+    int read = IOUtils.read(text, chars);
     text.reset();
-    return chars.flip().toString();
+    return new String(chars, 0, read);
   }
 
   /** Returns the row, with a fault if one of its texts is not valid Unicode. */
