@@ -2,6 +2,7 @@ package io.sampo.node.config;
 
 import static io.sampo.runtime.settings.ConfigType.FLAG;
 import static io.sampo.runtime.settings.ConfigType.atLeast;
+import static io.sampo.runtime.settings.ConfigType.decimal;
 import static io.sampo.runtime.settings.ConfigType.integer;
 import static io.sampo.runtime.settings.ConfigType.longInteger;
 import static io.sampo.runtime.settings.ConfigType.oneOf;
@@ -12,6 +13,7 @@ import io.sampo.runtime.settings.KeyGroup;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.WalConfig;
@@ -41,40 +43,44 @@ final class CollectionDefaultsReader {
   private static final ConfigKey<Optional<Memory>> VECTORS_MEMORY =
       KEYS.optional("storage.collection.vectors.memory", oneOf(Memory.COLD, Memory.CACHED));
 
-  private static final ConfigKey<Long> WAL_CAPACITY =
-      KEYS.declare("storage.wal.wal_capacity_mb", longInteger(1, 4096), 32);
-  private static final ConfigKey<Long> WAL_SEGMENTS_AHEAD =
-      KEYS.declare("storage.wal.wal_segments_ahead", longInteger(0, 1024), 0);
-  private static final ConfigKey<Long> WAL_RETAIN_CLOSED =
-      KEYS.declare("storage.wal.wal_retain_closed", longInteger(1, 1024), 1);
+  private static final RecordKeys<WalConfig> WAL =
+      new RecordKeys<>(
+          WalConfig.class,
+          List.of(
+              KEYS.declare("storage.wal.wal_capacity_mb", longInteger(1, 4096), 32),
+              KEYS.declare("storage.wal.wal_segments_ahead", longInteger(0, 1024), 0),
+              KEYS.declare("storage.wal.wal_retain_closed", longInteger(1, 1024), 1)));
 
-  private static final ConfigKey<Long> M =
-      KEYS.declare("storage.hnsw_index.m", longInteger(0, 10_000), 16);
-  private static final ConfigKey<Long> EF_CONSTRUCT =
-      KEYS.declare("storage.hnsw_index.ef_construct", longInteger(4, 1_000_000), 100);
-  private static final ConfigKey<Long> FULL_SCAN_THRESHOLD =
-      KEYS.alias(
-          "storage.hnsw_index.full_scan_threshold",
-          KEYS.declare("storage.hnsw_index.full_scan_threshold_kb", atLeast(10), 10_000));
-  private static final ConfigKey<Long> INDEXING_THREADS =
-      KEYS.declare("storage.hnsw_index.max_indexing_threads", longInteger(0, 1024), 0);
-  private static final ConfigKey<Boolean> INDEX_ON_DISK =
-      KEYS.declare("storage.hnsw_index.on_disk", FLAG, false);
-  private static final ConfigKey<Optional<Long>> PAYLOAD_M =
-      KEYS.optional("storage.hnsw_index.payload_m", longInteger(0, 10_000));
-  private static final ConfigKey<Optional<Boolean>> INLINE_STORAGE =
-      KEYS.optional("storage.hnsw_index.inline_storage", FLAG);
-  private static final ConfigKey<Optional<Memory>> INDEX_MEMORY =
-      KEYS.optional("storage.hnsw_index.memory", oneOf(Memory.values()));
-  private static final ConfigKey<Optional<HnswConfig.Algorithm>> ALGORITHM =
-      KEYS.optional("storage.hnsw_index.indexing_algorithm", oneOf(HnswConfig.Algorithm.values()));
-  private static final ConfigKey<Optional<HnswConfig.Effort>> EFFORT =
-      KEYS.optional("storage.hnsw_index.indexing_effort", oneOf(HnswConfig.Effort.values()));
+  private static final String INDEX = "storage.hnsw_index.";
+  private static final RecordKeys<HnswConfig> HNSW =
+      new RecordKeys<>(
+          HnswConfig.class,
+          List.of(
+              KEYS.declare(INDEX + "m", longInteger(0, 10_000), 16),
+              KEYS.declare(INDEX + "ef_construct", longInteger(4, 1_000_000), 100),
+              KEYS.alias(
+                  INDEX + "full_scan_threshold",
+                  KEYS.declare(INDEX + "full_scan_threshold_kb", atLeast(10), 10_000)),
+              KEYS.declare(INDEX + "max_indexing_threads", longInteger(0, 1024), 0),
+              KEYS.declare(INDEX + "on_disk", FLAG, false),
+              KEYS.optional(INDEX + "payload_m", longInteger(0, 10_000)),
+              KEYS.optional(INDEX + "inline_storage", FLAG),
+              KEYS.optional(INDEX + "memory", oneOf(Memory.values()))));
 
-  private static final OptimizerKeys OPTIMIZERS =
-      new OptimizerKeys(KEYS, "storage.optimizers.", OptimizersConfig.DEFAULTS);
-  static final OptimizerKeys OPTIMIZERS_OVERWRITE =
-      new OptimizerKeys(KEYS, "storage.optimizers_overwrite.", OptimizersConfig.UNSET);
+  /**
+   * An update on top of {@link #HNSW}, so that indexing_effort overrides the default ef_construct.
+   */
+  private static final RecordKeys<HnswConfig> INDEXING_METHOD =
+      new RecordKeys<>(
+          HnswConfig.class,
+          List.of(
+              KEYS.optional(INDEX + "indexing_algorithm", oneOf(HnswConfig.Algorithm.values())),
+              KEYS.optional(INDEX + "indexing_effort", oneOf(HnswConfig.Effort.values()))));
+
+  private static final RecordKeys<OptimizersConfig> OPTIMIZERS =
+      optimizers("storage.optimizers.", OptimizersConfig.DEFAULTS);
+  static final RecordKeys<OptimizersConfig> OPTIMIZERS_OVERWRITE =
+      optimizers("storage.optimizers_overwrite.", OptimizersConfig.UNSET);
 
   private static final RecordKeys<StrictModeConfig> STRICT_MODE =
       new RecordKeys<>(KEYS, "storage.collection.strict_mode", StrictModeConfig.class);
@@ -92,6 +98,35 @@ final class CollectionDefaultsReader {
   }
 
   private CollectionDefaultsReader() {}
+
+  /** Declares the keys of optimizer settings whose names start with {@code section}. */
+  private static RecordKeys<OptimizersConfig> optimizers(String section, OptimizersConfig builtIn) {
+    var threads = longInteger(0, 1024).map(OptimizationThreads.Fixed::new);
+    List<ConfigKey<?>> keys =
+        List.of(
+            KEYS.optional(section + "deleted_threshold", decimal(0, 1), builtIn.deletedThreshold()),
+            KEYS.optional(
+                section + "vacuum_min_vector_number",
+                atLeast(100),
+                builtIn.vacuumMinVectorNumber()),
+            KEYS.optional(
+                section + "default_segment_number",
+                longInteger(0, 1024),
+                builtIn.defaultSegmentNumber()),
+            size(section + "max_segment_size", 1, builtIn.maxSegmentSize()),
+            size(section + "memmap_threshold", 0, builtIn.memmapThreshold()),
+            size(section + "indexing_threshold", 0, builtIn.indexingThreshold()),
+            KEYS.optional(
+                section + "flush_interval_sec", longInteger(1, 86_400), builtIn.flushIntervalSec()),
+            KEYS.optional(section + "max_optimization_threads", threads),
+            KEYS.optional(section + "prevent_unoptimized", FLAG));
+    return new RecordKeys<>(OptimizersConfig.class, keys);
+  }
+
+  /** Declares a size in KB, whose name may leave out the unit. */
+  private static ConfigKey<Optional<Long>> size(String name, long min, @Nullable Long builtIn) {
+    return KEYS.alias(name, KEYS.optional(name + "_kb", atLeast(min), builtIn));
+  }
 
   static void check(MergedConfig from) {
     var kinds =
@@ -124,38 +159,10 @@ final class CollectionDefaultsReader {
         from.orNull(PAYLOAD_MEMORY),
         from.orNull(VECTORS_ON_DISK),
         from.orNull(VECTORS_MEMORY),
-        hnsw(from),
+        INDEXING_METHOD.read(from).over(HNSW.read(from)),
         OPTIMIZERS.read(from),
-        new WalConfig(
-            from.get(WAL_CAPACITY), from.get(WAL_SEGMENTS_AHEAD), from.get(WAL_RETAIN_CLOSED)),
+        WAL.read(from),
         quantization(from),
         strictMode.equals(StrictModeConfig.UNSET) ? null : strictMode);
-  }
-
-  private static HnswConfig hnsw(MergedConfig from) {
-    var method =
-        new HnswConfig(
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            from.orNull(ALGORITHM),
-            from.orNull(EFFORT));
-    // Apply the indexing algorithm and effort as an update on top of the other settings, so that
-    // indexing_effort overrides the default ef_construct.
-    return method.over(
-        new HnswConfig(
-            from.get(M),
-            from.get(EF_CONSTRUCT),
-            from.get(FULL_SCAN_THRESHOLD),
-            from.get(INDEXING_THREADS),
-            from.get(INDEX_ON_DISK),
-            from.orNull(PAYLOAD_M),
-            from.orNull(INLINE_STORAGE),
-            from.orNull(INDEX_MEMORY)));
   }
 }

@@ -41,10 +41,6 @@ final class EnvVarConfigReader {
 
   /** Strips trailing line breaks, which env files and mounted secrets often leave in a value. */
   private static String withoutLineEnd(String value) {
-    int end = value.length();
-    while (end > 0 && (value.charAt(end - 1) == '\n' || value.charAt(end - 1) == '\r')) {
-      end--;
-    }
-    return value.substring(0, end);
+    return value.replaceFirst("(?<![\\r\\n])[\\r\\n]+\\z", "");
   }
 }

@@ -15,7 +15,6 @@ import io.sampo.cluster.inference.ProviderFormat;
 import io.sampo.cluster.inference.ProviderSettings;
 import io.sampo.cluster.inference.ProviderSettings.Role;
 import io.sampo.runtime.http.HttpConnector;
-import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.ConfigType;
 import io.sampo.runtime.settings.KeyGroup;
@@ -154,6 +153,6 @@ final class InferenceConfig {
   }
 
   private static Optional<URI> url(MergedConfig from, ConfigKey<Optional<String>> key) {
-    return from.get(key).flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
+    return from.get(key).flatMap(BucketConfig::toUrl);
   }
 }

@@ -10,12 +10,27 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** A section with an optional key for each plain setting of a record, within its bounds. */
+/** A section whose keys are the fields of a record. A field without a key is null. */
 final class RecordKeys<R> {
   private final String section;
   private final Class<R> record;
-  private final Map<String, ConfigKey<? extends Optional<?>>> keys = new HashMap<>();
+  private final Map<String, ConfigKey<?>> keys = new HashMap<>();
 
+  /** Binds declared keys to the fields of their names. The name of a size may add _kb. */
+  RecordKeys(Class<R> record, List<ConfigKey<?>> declared) {
+    var first = declared.getFirst().path();
+    this.section = first.substring(0, first.lastIndexOf('.'));
+    this.record = record;
+    for (var key : declared) {
+      keys.put(key.path().substring(section.length() + 1).replaceFirst("_kb$", ""), key);
+    }
+    assert RecordFields.of(record).stream()
+        .map(RecordFields.Field::name)
+        .toList()
+        .containsAll(keys.keySet());
+  }
+
+  /** Declares an optional key for each plain field, within its bounds. */
   RecordKeys(KeyGroup group, String section, Class<R> record) {
     this.section = section;
     this.record = record;
@@ -52,7 +67,8 @@ final class RecordKeys<R> {
         record,
         field -> {
           var key = keys.get(field.name());
-          return key == null ? null : from.get(key).orElse(null);
+          Object value = key == null ? null : from.get(key);
+          return value instanceof Optional<?> optional ? optional.orElse(null) : value;
         });
   }
 }
