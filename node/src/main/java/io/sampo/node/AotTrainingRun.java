@@ -14,7 +14,6 @@ import java.lang.foreign.Arena;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +82,7 @@ public final class AotTrainingRun {
 
   private void cluster() throws Exception {
     var uri = "http://127.0.0.1:" + FreePortAllocator.next();
-    var first = start("first", peer(URI.create(uri).getPort()), List.of("--uri", uri));
+    var first = start(prepare("first", peer(URI.create(uri).getPort()), List.of("--uri", uri)));
     var second = joining("second", uri);
     var node = node(second);
     awaitVote(second.server());
@@ -118,8 +117,7 @@ public final class AotTrainingRun {
         name, peer(port), List.of("--uri", "http://127.0.0.1:" + port, "--bootstrap", bootstrap));
   }
 
-  private Server start(String name, String more, List<String> flags) throws Exception {
-    var start = prepare(name, more, flags);
+  private Server start(Start start) throws Exception {
     Main.main(start.arguments().toArray(String[]::new));
     probe(start.server());
     return start.server();
@@ -251,8 +249,7 @@ public final class AotTrainingRun {
     var node = node(start);
     index(start.server(), 1);
     node.stop();
-    Main.main(start.arguments().toArray(String[]::new));
-    probe(start.server());
+    start(start);
     searchIndex(start.server());
     use(start.server());
   }
@@ -341,21 +338,16 @@ public final class AotTrainingRun {
   }
 
   private String request(Server server, String method, String path, String body) throws Exception {
-    var response = send(server, method, path, body);
-    if (response.statusCode() == 500) {
-      throw new IOException(path + ": " + response.statusCode() + " " + response.body());
-    }
-    return response.body();
-  }
-
-  private HttpResponse<String> send(Server server, String method, String path, String body)
-      throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.httpPort() + path))
             .timeout(LIMIT)
             .header("Content-Type", "application/json")
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
-    return client.send(request, BodyHandlers.ofString());
+    var response = client.send(request, BodyHandlers.ofString());
+    if (response.statusCode() == 500) {
+      throw new IOException(path + ": " + response.statusCode() + " " + response.body());
+    }
+    return response.body();
   }
 }

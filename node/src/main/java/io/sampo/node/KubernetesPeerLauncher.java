@@ -76,9 +76,6 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
   }
 
   private PeerUri uri(String host) {
-    return new PeerUri(
-        PeerUri.Scheme.of(settings.peerTls().isPresent()),
-        host,
-        settings.get(ClusterKeys.P2P_PORT));
+    return new PeerUri(settings.peerTls().isPresent(), host, settings.get(ClusterKeys.P2P_PORT));
   }
 }

@@ -4,6 +4,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.node.cli.OperatorCommands;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.config.NodeSettings;
 import io.sampo.node.jvm.CarrierGuard;
 import io.sampo.node.jvm.JdkDefaults;
 import io.sampo.node.logging.Logging;
@@ -55,21 +56,20 @@ public final class Main {
   }
 
   private static void run(CommandLineArguments arguments) {
-    var workingFolder = Path.of("").toAbsolutePath();
-    switch (ConfigLoader.load(workingFolder, System.getenv(), arguments.configPath())) {
+    switch (ConfigLoader.load(
+        Path.of("").toAbsolutePath(), System.getenv(), arguments.configPath())) {
       case ConfigLoadResult.Invalid(var faults) -> {
         faults.forEach(fault -> System.err.println("Error: " + fault));
         System.exit(ExitCode.FAILED.number());
       }
       case ConfigLoadResult.Valid usable -> {
         Logging.configure(usable.settings().config());
-        start(arguments, usable, workingFolder);
+        start(arguments, usable);
       }
     }
   }
 
-  private static void start(
-      CommandLineArguments arguments, ConfigLoadResult.Valid loaded, Path workingFolder) {
+  private static void start(CommandLineArguments arguments, ConfigLoadResult.Valid loaded) {
     var log = LoggerFactory.getLogger(Main.class);
     log.info("Sampo {}, built from {}", Version.SAMPO, Version.commit());
     log.info("The JVM's warning about incubator modules is expected: Sampo uses the Vector API");
@@ -82,34 +82,31 @@ public final class Main {
     loaded.warnings().forEach(log::warn);
     loaded.errors().forEach(log::error);
     var _ = CarrierGuard.start();
-    startNode(arguments, loaded, workingFolder, Shutdown.onSignal(), false);
+    startNode(arguments, loaded.settings(), Shutdown.onSignal(), false);
   }
 
   private static void startNode(
-      CommandLineArguments arguments,
-      ConfigLoadResult.Valid loaded,
-      Path workingFolder,
-      Shutdown shutdown,
-      boolean isRestart) {
+      CommandLineArguments arguments, NodeSettings settings, Shutdown shutdown, boolean isRestart) {
     var log = LoggerFactory.getLogger(Main.class);
+    var workingFolder = settings.config().workingFolder();
     var initFile = new ReadyMarkerFile(workingFolder, System.getenv());
     try {
       var snapshots =
           isRestart
               ? StartupSnapshotRestore.NONE
               : StartupSnapshotRestore.of(arguments, workingFolder);
-      var cluster = ClusterArguments.of(arguments, loaded.settings().get(ClusterKeys.ENABLED));
+      var cluster = ClusterArguments.of(arguments, settings.get(ClusterKeys.ENABLED));
       cluster.warnings().forEach(log::warn);
       initFile.remove();
-      var pod = KubernetesPeerLauncher.of(loaded.settings(), System.getenv());
+      var pod = KubernetesPeerLauncher.of(settings, System.getenv());
       var node =
           pod.isPresent()
               ? pod.get().start(cluster, snapshots)
-              : Node.start(loaded.settings(), cluster, snapshots, null);
+              : Node.start(settings, cluster, snapshots, null);
       shutdown.stops(node);
       node.onForked(() -> {
         if (shutdown.stopForRestart()) {
-          startNode(arguments, loaded, workingFolder, shutdown, true);
+          startNode(arguments, settings, shutdown, true);
         }
       });
       // Write the ready marker file once the shards are loaded. The container's entrypoint starts

@@ -81,18 +81,19 @@ final class ModuleSettingsFactory {
   /** Upper bound of random peer ids, because many JSON parsers are exact only up to 53 bits. */
   private static final long PEER_ID_BOUND = 1L << 53;
 
-  private ModuleSettingsFactory() {}
+  private final NodeSettings settings;
 
-  static MemoryBudget memory(NodeSettings settings) {
-    return MemoryBudget.ofHeap(
-        Runtime.getRuntime().maxMemory(), settings.get(ServiceKeys.MEMORY_BUDGET_PERCENT));
+  /** The one budget that the storage and all servers share. */
+  private final MemoryBudget memory;
+
+  ModuleSettingsFactory(NodeSettings settings) {
+    this.settings = settings;
+    memory =
+        MemoryBudget.ofHeap(
+            Runtime.getRuntime().maxMemory(), settings.get(ServiceKeys.MEMORY_BUDGET_PERCENT));
   }
 
-  static LocalNodeSettings local(
-      NodeSettings settings,
-      Optional<DistributedModeSettings> cluster,
-      NodeMetrics metrics,
-      MemoryBudget memory) {
+  LocalNodeSettings local(Optional<DistributedModeSettings> cluster, NodeMetrics metrics) {
     var peerId = settings.get(ClusterKeys.PEER_ID);
     int maxOpen = settings.get(StorageKeys.MAX_OPEN_REPLICAS);
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
@@ -121,9 +122,9 @@ final class ModuleSettingsFactory {
         SystemScheduler.INSTANCE,
         metrics,
         memory,
-        remotes(settings),
+        remotes(),
         cluster,
-        () -> surveyNetwork(settings));
+        this::surveyNetwork);
   }
 
   /**
@@ -136,8 +137,8 @@ final class ModuleSettingsFactory {
     var network = network(settings, peering.self(), keyless);
     return new DistributedModeSettings(
         new StartFlags(
-            Optional.of(text(peering.self())),
-            peering.arguments().bootstrap().map(ModuleSettingsFactory::text),
+            Optional.of(peering.self().origin()),
+            peering.arguments().bootstrap().map(PeerUri::origin),
             peering.arguments().reinit(),
             peering.arguments().discardMetadata()),
         peering.volume(),
@@ -172,10 +173,10 @@ final class ModuleSettingsFactory {
   }
 
   /** Returns a network that only connects to others, so it listens on a free loopback port. */
-  private static NetworkSettings surveyNetwork(NodeSettings settings) {
+  private NetworkSettings surveyNetwork() {
     var loopback = "127.0.0.1";
     try {
-      var self = new PeerUri(PeerUri.Scheme.of(false), loopback, 1);
+      var self = new PeerUri(false, loopback, 1);
       var peers = network(settings, self, KeylessClients.of(ClientScope.LOOPBACK));
       return new NetworkSettings(
           new PeerAddress(loopback, 0),
@@ -197,28 +198,15 @@ final class ModuleSettingsFactory {
     }
   }
 
-  /**
-   * Formats a peer URI for use between peers. Unlike the form in API responses, it has no trailing
-   * slash.
-   */
-  private static String text(PeerUri uri) {
-    var text = uri.toString();
-    return text.substring(0, text.length() - 1);
-  }
-
   /** Returns the TLS, authentication and audit settings of REST and gRPC. */
-  static ClientSecuritySettings clientSecurity(
-      NodeSettings settings, LocalNode node, AuditLog audit, KeylessClients keyless)
+  ClientSecuritySettings clientSecurity(LocalNode node, AuditLog audit, KeylessClients keyless)
       throws StartFailure {
     var tls = settings.clientTls();
     return new ClientSecuritySettings(
         settings.clientKeys(),
         settings.clientKeys().areRequired()
             ? KeylessGuard.NONE
-            : guard(
-                settings,
-                settings.trustsCertificates() ? KeylessClients.ANY : keyless,
-                tls.isPresent()),
+            : guard(settings.trustsCertificates() ? KeylessClients.ANY : keyless, tls.isPresent()),
         new ValueExistsLookup(node.internalPoints()),
         node::awaitMetadata,
         tls.isPresent() ? Optional.of(engines(tls.get(), node)) : Optional.empty(),
@@ -226,7 +214,7 @@ final class ModuleSettingsFactory {
         settings.get(ServiceKeys.HARDWARE_REPORTING));
   }
 
-  private static KeylessGuard guard(NodeSettings settings, KeylessClients clients, boolean hasTls) {
+  private KeylessGuard guard(KeylessClients clients, boolean hasTls) {
     return KeylessGuard.of(
         clients, settings.keyless().origins(), settings.get(ServiceKeys.HOST), hasTls);
   }
@@ -242,13 +230,8 @@ final class ModuleSettingsFactory {
     }
   }
 
-  static RestSettings rest(
-      NodeSettings settings,
-      MemoryBudget memory,
-      String host,
-      int port,
-      ClientSecuritySettings security,
-      BooleanSupplier serving) {
+  RestSettings rest(
+      String host, int port, ClientSecuritySettings security, BooleanSupplier serving) {
     return RestSettings.of(
             host,
             port,
@@ -263,12 +246,7 @@ final class ModuleSettingsFactory {
   }
 
   /** Returns the settings of the metrics-only server. */
-  static RestSettings metrics(
-      NodeSettings settings,
-      MemoryBudget memory,
-      int port,
-      KeylessClients keyless,
-      BooleanSupplier serving) {
+  RestSettings metrics(int port, KeylessClients keyless, BooleanSupplier serving) {
     return RestSettings.of(
         settings.get(ServiceKeys.HOST),
         port,
@@ -278,12 +256,11 @@ final class ModuleSettingsFactory {
         new Identity(TITLE, Version.WIRE, Version.commit()),
         serving,
         System::nanoTime,
-        ClientSecuritySettings.of(ApiKeyAuthenticator.NONE, guard(settings, keyless, false)));
+        ClientSecuritySettings.of(ApiKeyAuthenticator.NONE, guard(keyless, false)));
   }
 
   /** Creates the node's telemetry. */
-  static NodeTelemetry telemetry(
-      NodeSettings settings,
+  NodeTelemetry telemetry(
       LocalNode node,
       KamonMetricsRegistry metrics,
       AuditLog audit,
@@ -329,12 +306,7 @@ final class ModuleSettingsFactory {
                         + metrics.text(node.standby().ownStatus(), anonymity)));
   }
 
-  static GrpcSettings grpc(
-      NodeSettings settings,
-      MemoryBudget memory,
-      String host,
-      int port,
-      ClientSecuritySettings security) {
+  GrpcSettings grpc(String host, int port, ClientSecuritySettings security) {
     return GrpcSettings.of(
         host,
         port,
@@ -349,7 +321,7 @@ final class ModuleSettingsFactory {
   }
 
   /** Returns clients of the other clusters, by name. */
-  private static Map<String, Remote> remotes(NodeSettings settings) {
+  private Map<String, Remote> remotes() {
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
     var listings = new OutboundConnector(settings.outbound(), System::nanoTime);
     return settings.remotes().stream()

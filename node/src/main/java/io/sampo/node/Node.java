@@ -91,10 +91,11 @@ final class Node {
   /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */
   private static final Duration STOP_STEP_TIMEOUT = Duration.ofSeconds(20);
 
+  private final NodeSettings settings;
   private final StorageLock storageLock;
   private final ActorSystem<Void> system;
   private final List<ServerBinding> servers = new ArrayList<>();
-  private final KamonMetricsRegistry metrics = KamonMetricsRegistry.start();
+  private final KamonMetricsRegistry metrics = new KamonMetricsRegistry();
 
   /** Closes unused ports and what requests write to, after the servers have stopped. */
   private final List<Runnable> closers = new ArrayList<>();
@@ -114,7 +115,11 @@ final class Node {
   private volatile boolean stopping;
 
   private Node(
-      StorageLock storageLock, ActorSystem<Void> system, @Nullable ScaleDownPeerDrainer scaleDown) {
+      NodeSettings settings,
+      StorageLock storageLock,
+      ActorSystem<Void> system,
+      @Nullable ScaleDownPeerDrainer scaleDown) {
+    this.settings = settings;
     this.storageLock = storageLock;
     this.system = system;
     this.scaleDown = scaleDown;
@@ -152,7 +157,7 @@ final class Node {
       storageLock.close();
       throw e;
     }
-    var node = new Node(storageLock, system.join(), scaleDown);
+    var node = new Node(settings, storageLock, system.join(), scaleDown);
     try {
       var hosts = peering.map(ClusterJoinSettings::hosts).orElse(Set.of());
       var keyless = KeylessClients.of(settings.keyless().scope(hosts));
@@ -160,7 +165,6 @@ final class Node {
       StartSummary.lines(settings, keyless.scope()).forEach(LOG::info);
       new ScratchNode(settings.storagePath()).delete();
       node.open(
-          settings,
           peering.isPresent()
               ? Optional.of(ModuleSettingsFactory.cluster(settings, peering.get(), keyless))
               : Optional.empty(),
@@ -186,13 +190,10 @@ final class Node {
   /** Starts a {@link ScratchNode}, which leaves the process and the disk to the real node. */
   static Node startScratch(NodeSettings settings) throws StartFailure {
     var storageLock = StorageLock.take(settings.storagePath());
-    var node = new Node(storageLock, dataPlane(settings), null);
+    var node = new Node(settings, storageLock, dataPlane(settings), null);
     try {
       node.open(
-          settings,
-          Optional.empty(),
-          KeylessClients.of(ClientScope.LOOPBACK),
-          StartupSnapshotRestore.NONE);
+          Optional.empty(), KeylessClients.of(ClientScope.LOOPBACK), StartupSnapshotRestore.NONE);
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();
@@ -214,7 +215,6 @@ final class Node {
   }
 
   private void open(
-      NodeSettings settings,
       Optional<DistributedModeSettings> cluster,
       KeylessClients keyless,
       StartupSnapshotRestore snapshots)
@@ -222,9 +222,8 @@ final class Node {
     closers.add(PortAvailabilityCheck.check(settings));
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
-    var memory = ModuleSettingsFactory.memory(settings);
-    var opened =
-        opened(system, settings, ModuleSettingsFactory.local(settings, cluster, recorded, memory));
+    var modules = new ModuleSettingsFactory(settings);
+    var opened = opened(modules.local(cluster, recorded));
     local = opened;
     var host = settings.get(ServiceKeys.HOST);
     var shown = settings.urlHost();
@@ -234,9 +233,7 @@ final class Node {
             : AuditLog.NONE;
     closers.add(audit::close);
     var history = new RequestHistory(InstantSource.system());
-    var telemetry =
-        ModuleSettingsFactory.telemetry(
-            settings, opened, metrics, audit, history, startTracing(settings));
+    var telemetry = modules.telemetry(opened, metrics, audit, history, startTracing());
     var resources = new PeerResourceMeter(settings.storagePath(), history);
     var api =
         opened.startApi(audit, Logging.control(settings.config()), history, resources, telemetry);
@@ -244,12 +241,12 @@ final class Node {
       warmup =
           new Warmup(
               opened,
-              new WarmupServerLauncher(system, settings, memory, api)::start,
+              new WarmupServerLauncher(system, modules, api)::start,
               new ScratchNode(settings.storagePath())::start,
               new ClientRequestCounts(telemetry.rest(), telemetry.grpc()));
       warmup.start();
     }
-    var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, keyless);
+    var security = modules.clientSecurity(opened, audit, keyless);
     // gRPC binds first, so that both APIs are available once /healthz responds.
     if (settings.get(ServiceKeys.GRPC_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.GRPC_PORT).get();
@@ -257,7 +254,8 @@ final class Node {
       var grpc =
           GrpcServer.start(
               system,
-              ModuleSettingsFactory.grpc(settings, memory, host, port, security)
+              modules
+                  .grpc(host, port, security)
                   .withMaxConnectionAge(settings.get(ServiceKeys.MAX_CONNECTION_AGE)),
               System::nanoTime,
               api,
@@ -271,14 +269,14 @@ final class Node {
     var rest =
         RestServer.start(
             system,
-            ModuleSettingsFactory.rest(settings, memory, host, httpPort, security, () -> serving),
+            modules.rest(host, httpPort, security, () -> serving),
             api,
             FolderStaticAssetProvider.select(settings.config()));
     restPort = portOf(bound(rest, ServiceKeys.HTTP_PORT, httpPort));
     LOG.info("REST on {}:{}", shown, restPort);
     if (settings.get(ServiceKeys.METRICS_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.METRICS_PORT).get();
-      var scraped = ModuleSettingsFactory.metrics(settings, memory, port, keyless, () -> serving);
+      var scraped = modules.metrics(port, keyless, () -> serving);
       var binding = RestServer.startMetrics(system, scraped, api);
       metricsServer = bound(binding, ServiceKeys.METRICS_PORT, port);
       LOG.info("Metrics on {}:{}", shown, portOf(metricsServer));
@@ -288,7 +286,7 @@ final class Node {
         .ifPresent(reason -> LOG.warn("Sampo is in recovery mode: {}", reason));
     if (!snapshots.given().isEmpty()) {
       if (cluster.isEmpty()) {
-        awaitLoaded(opened, settings);
+        awaitLoaded(opened);
       }
       snapshots.restore(opened.snapshots());
     }
@@ -296,12 +294,12 @@ final class Node {
     if (cluster.isPresent()) {
       opened.loaded().whenComplete((_, failure) -> loadedAsPeer(opened, failure));
     } else {
-      awaitLoaded(opened, settings);
+      awaitLoaded(opened);
       logLoaded(opened);
     }
   }
 
-  private TraceExporter startTracing(NodeSettings settings) {
+  private TraceExporter startTracing() {
     if (settings.tracing().isEmpty()) {
       return TraceExporter.NONE;
     }
@@ -358,14 +356,13 @@ final class Node {
     return server.localAddress().getPort();
   }
 
-  private static LocalNode opened(
-      ActorSystem<?> system, NodeSettings settings, LocalNodeSettings local) throws StartFailure {
+  private LocalNode opened(LocalNodeSettings local) throws StartFailure {
     try {
       return LocalNode.start(system, local).toCompletableFuture().join();
     } catch (ClusterJoinException e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
     } catch (LostStoreException e) {
-      throw lostMetadata(settings, e);
+      throw lostMetadata(e);
     } catch (PeerBindException e) {
       throw StartFailure.consensus(
           "%s %d cannot be listened on: another process may use it"
@@ -376,7 +373,7 @@ final class Node {
     }
   }
 
-  private static void awaitLoaded(LocalNode opened, NodeSettings settings) throws StartFailure {
+  private void awaitLoaded(LocalNode opened) throws StartFailure {
     try {
       opened.loaded().toCompletableFuture().join();
     } catch (CompletionException e) {
@@ -384,7 +381,7 @@ final class Node {
     }
   }
 
-  private static StartFailure lostMetadata(NodeSettings settings, LostStoreException e) {
+  private StartFailure lostMetadata(LostStoreException e) {
     return new StartFailure(
         ("%s. Nothing was changed, and the points do not depend on raft/. To get them back, move %s"
                 + " to OLD, start again, and run 'sampo import OLD/collections/NAME' for each"
@@ -452,7 +449,7 @@ final class Node {
    * after startup has returned.
    */
   void whenLoaded(Runnable reaction) {
-    Objects.requireNonNull(local).loaded().whenComplete((_, _) -> reaction.run());
+    local().loaded().whenComplete((_, _) -> reaction.run());
   }
 
   /** Runs the callback if the actor system terminates unexpectedly. */
@@ -469,14 +466,14 @@ final class Node {
 
   /** Runs the callback, on a thread of its own, if another process has this peer's place. */
   void onSuperseded(Runnable reaction) {
-    Objects.requireNonNull(local)
+    local()
         .whenSuperseded()
         .thenRunAsync(reaction, Thread.ofPlatform().name("sampo-superseded")::start);
   }
 
   /** Runs the callback if this peer must start again. Its thread keeps the process alive. */
   void onForked(Runnable reaction) {
-    Objects.requireNonNull(local)
+    local()
         .whenForked()
         .thenRunAsync(reaction, Thread.ofPlatform().name("sampo-restart").daemon(false)::start);
   }

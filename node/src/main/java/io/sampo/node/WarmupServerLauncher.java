@@ -7,9 +7,7 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
-import io.sampo.node.config.NodeSettings;
 import io.sampo.node.warmup.Warmup;
-import io.sampo.storage.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -27,8 +25,7 @@ import org.apache.pekko.http.javadsl.ServerBinding;
  * code as the public servers, but listen on loopback, accept only a random read-only key, and have
  * no metrics or audit log.
  */
-record WarmupServerLauncher(
-    ActorSystem<?> system, NodeSettings settings, MemoryBudget memory, NodeApi api) {
+record WarmupServerLauncher(ActorSystem<?> system, ModuleSettingsFactory modules, NodeApi api) {
   private static final int ANY_PORT = 0;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
@@ -40,14 +37,11 @@ record WarmupServerLauncher(
     var unreported = new ResponseMetricsRecorder(InstantSource.system());
     var rest =
         RestServer.startPoints(
-            system,
-            ModuleSettingsFactory.rest(settings, memory, host, ANY_PORT, security, () -> true),
-            points,
-            unreported);
+            system, modules.rest(host, ANY_PORT, security, () -> true), points, unreported);
     var grpc =
         GrpcServer.start(
             system,
-            ModuleSettingsFactory.grpc(settings, memory, host, ANY_PORT, security),
+            modules.grpc(host, ANY_PORT, security),
             System::nanoTime,
             api.withPoints(points),
             unreported,

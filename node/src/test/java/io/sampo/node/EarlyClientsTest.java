@@ -184,7 +184,9 @@ class EarlyClientsTest {
     void start() throws IOException, StartFailure {
       var home = Files.createDirectories(folder.resolve(Integer.toString(p2pPort)));
       var loaded = (ConfigLoadResult.Valid) ConfigLoader.load(home, variables, Optional.empty());
-      var arguments = ClusterArguments.of(Optional.of(uri()), bootstrap.map(Peer::uri));
+      var arguments =
+          new ClusterArguments(
+              Optional.of(uri()), bootstrap.map(Peer::uri), false, false, List.of());
       node = Node.start(loaded.settings(), arguments);
     }
 

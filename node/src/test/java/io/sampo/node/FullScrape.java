@@ -68,7 +68,7 @@ final class FullScrape {
   static String of(Path folder) {
     var view = view();
     var names = TelemetryAnonymizationMode.of(false);
-    var registry = KamonMetricsRegistry.start();
+    var registry = new KamonMetricsRegistry();
     registry.beforeEach(new NodeMetrics(registry.instruments())::refresh);
     var _ = new TraceMetrics(registry.instruments());
     new MemoryMetrics(registry.instruments(), MemoryBudget.unlimited()).refresh();

@@ -27,7 +27,7 @@ class KamonMetricsRegistryTest {
           "# HELP sampo_[a-z_]+ [A-Z][^\n]*\\.|# TYPE sampo_[a-z_]+ (counter|gauge|histogram)"
               + "|sampo_[a-z_]+(\\{[a-z_]+=\"[^\"]*\"(,[a-z_]+=\"[^\"]*\")*})? [0-9]+\\.[0-9]+");
 
-  private final KamonMetricsRegistry metrics = KamonMetricsRegistry.start();
+  private final KamonMetricsRegistry metrics = new KamonMetricsRegistry();
 
   private static double value(String text, String series) {
     return text.lines()
@@ -189,7 +189,7 @@ class KamonMetricsRegistryTest {
   @Test
   void registriesOfTwoNodesOfAProcessKnowNothingOfEachOther() {
     metrics.instruments().counter("sampo_some_total", "Some.").withoutTags().increment();
-    assertThat(KamonMetricsRegistry.start().text()).isEmpty();
+    assertThat(new KamonMetricsRegistry().text()).isEmpty();
   }
 
   @Test
@@ -241,7 +241,7 @@ class KamonMetricsRegistryTest {
           }
         };
     inherited.set(created);
-    var own = KamonMetricsRegistry.start();
+    var own = new KamonMetricsRegistry();
     new NodeMetrics(own.instruments());
     own.text();
     inherited.remove();

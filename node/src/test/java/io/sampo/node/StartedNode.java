@@ -19,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -30,7 +31,10 @@ public record StartedNode(Node node, int restPort, int grpcPort) implements Auto
 
   static StartedNode start(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {
-    return start(folder, variables, ClusterArguments.of(Optional.empty(), Optional.empty()));
+    return start(
+        folder,
+        variables,
+        new ClusterArguments(Optional.empty(), Optional.empty(), false, false, List.of()));
   }
 
   /** Tries other ports if another process takes one between its allocation and the start. */
@@ -100,7 +104,10 @@ public record StartedNode(Node node, int restPort, int grpcPort) implements Auto
     environment.put("QDRANT__CLUSTER__P2P__HOST", "127.0.0.1");
     environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(port));
     var uri = PeerUri.parse("http://127.0.0.1:" + port);
-    return start(folder, environment, ClusterArguments.of(Optional.of(uri), Optional.empty()));
+    return start(
+        folder,
+        environment,
+        new ClusterArguments(Optional.of(uri), Optional.empty(), false, false, List.of()));
   }
 
   @Override

@@ -120,7 +120,9 @@ final class TestSite implements AutoCloseable {
                 Files.createDirectories(folder.resolve("peer-" + peer)),
                 environment,
                 Optional.empty());
-    var arguments = ClusterArguments.of(uri, peer == 0 ? Optional.empty() : Optional.of(uri(0)));
+    var arguments =
+        new ClusterArguments(
+            uri, peer == 0 ? Optional.empty() : Optional.of(uri(0)), false, false, List.of());
     running.put(
         peer,
         new StartedNode(

@@ -9,19 +9,7 @@ import java.util.Locale;
  *
  * @param host in lower case; IPv6 in brackets
  */
-public record PeerUri(Scheme scheme, String host, int port) {
-  /** The default port of the data plane. */
-  public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
-
-  /** Whether peers use TLS. */
-  public enum Scheme {
-    HTTP,
-    HTTPS;
-
-    public static Scheme of(boolean tls) {
-      return tls ? HTTPS : HTTP;
-    }
-  }
+public record PeerUri(boolean hasTls, String host, int port) {
 
   public PeerUri {
     if (host.isEmpty() || port < 1 || port > 0xFFFF) {
@@ -38,12 +26,17 @@ public record PeerUri(Scheme scheme, String host, int port) {
   public static PeerUri parse(String text) {
     var uri = text.strip().toLowerCase(Locale.ROOT);
     var address = PeerAddress.of(uri);
-    return new PeerUri(Scheme.of(uri.startsWith("https:")), address.host(), address.port());
+    return new PeerUri(uri.startsWith("https:"), address.host(), address.port());
+  }
+
+  /** Returns the form that peers send each other, which has no trailing slash. */
+  public String origin() {
+    return (hasTls ? "https://" : "http://") + host + ":" + port;
   }
 
   /** Returns the normalized URI with a trailing slash, as the cluster API lists it. */
   @Override
   public String toString() {
-    return scheme.name().toLowerCase(Locale.ROOT) + "://" + host + ":" + port + "/";
+    return origin() + "/";
   }
 }

@@ -82,13 +82,12 @@ final class HealthMetrics {
         "sampo_peers_with_clock_skew",
         "Peers whose clocks are too far from this peer's.",
         health.skewedClocks());
-    var reachable =
-        node.kamon()
-            .gauge("sampo_peer_reachable", "1 if this peer receives the heartbeats of that peer.");
     for (var peer : cluster.peers().keySet()) {
-      reachable
-          .withTag("peer_id", peer.toString())
-          .update(health.reachable().contains(peer) ? 1 : 0);
+      node.with("peer_id", peer)
+          .gauge(
+              "sampo_peer_reachable",
+              "1 if this peer receives the heartbeats of that peer.",
+              health.reachable().contains(peer) ? 1 : 0);
     }
   }
 }

@@ -31,13 +31,6 @@ public final class KamonMetricsRegistry {
     static final PrometheusSettings.Generic SETTINGS = KamonConfig.format();
   }
 
-  private KamonMetricsRegistry() {}
-
-  /** Creates an empty registry. */
-  public static KamonMetricsRegistry start() {
-    return new KamonMetricsRegistry();
-  }
-
   /** Returns the factory with which modules register their counters, gauges and histograms. */
   public MetricBuilding instruments() {
     return instruments;

@@ -114,17 +114,13 @@ record ReplicaMetrics(Gauges node, TelemetryAnonymizationMode anonymity) {
   }
 
   private void states(CollectionTelemetry collection) {
-    var states = node.kamon().gauge("sampo_replica_state", "1 for the current state of a replica.");
     for (var shard : collection.shards()) {
       shard
           .states()
           .forEach((peer, state) ->
-              states
-                  .withTags(
-                      gauges(collection.name(), shard.id(), peer)
-                          .with("state", state.label())
-                          .labels())
-                  .update(1));
+              gauges(collection.name(), shard.id(), peer)
+                  .with("state", state.label())
+                  .gauge("sampo_replica_state", "1 for the current state of a replica.", 1));
     }
   }
 

@@ -32,7 +32,7 @@ final class AdvertisedAddressDetector {
     while (true) {
       try {
         return new PeerUri(
-            PeerUri.Scheme.of(config.get(ClusterKeys.P2P_TLS)),
+            config.get(ClusterKeys.P2P_TLS),
             host(localAddress(bootstrap, config.get(ClusterKeys.CONNECTION_TIMEOUT))),
             config.get(ClusterKeys.P2P_PORT));
       } catch (IOException e) {

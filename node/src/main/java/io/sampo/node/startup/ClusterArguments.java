@@ -20,15 +20,9 @@ public record ClusterArguments(
     boolean reinit,
     boolean discardMetadata,
     List<String> warnings) {
-  private static final ClusterArguments NONE = of(Optional.empty(), Optional.empty());
 
   public ClusterArguments {
     warnings = List.copyOf(warnings);
-  }
-
-  /** Returns the options of a peer that is started with at most an address and a peer to join. */
-  public static ClusterArguments of(Optional<PeerUri> uri, Optional<PeerUri> bootstrap) {
-    return new ClusterArguments(uri, bootstrap, false, false, List.of());
   }
 
   /** Returns these options with other addresses. */
@@ -67,15 +61,9 @@ public record ClusterArguments(
     if (given.discardMetadata()) {
       passedOver.add("--discard-metadata");
     }
-    return passedOver.isEmpty()
-        ? NONE
-        : new ClusterArguments(
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            false,
-            List.of(
-                "Without cluster.enabled this has no effect: " + String.join(", ", passedOver)));
+    var warning = "Without cluster.enabled this has no effect: " + String.join(", ", passedOver);
+    List<String> warnings = passedOver.isEmpty() ? List.of() : List.of(warning);
+    return new ClusterArguments(Optional.empty(), Optional.empty(), false, false, warnings);
   }
 
   private static Optional<PeerUri> parse(String flag, Optional<String> text) throws StartFailure {

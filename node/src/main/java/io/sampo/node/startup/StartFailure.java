@@ -9,13 +9,11 @@ public final class StartFailure extends Exception {
   private final ExitCode exitCode;
 
   public StartFailure(String reason) {
-    super(reason);
-    exitCode = ExitCode.FAILED;
+    this(reason, null, ExitCode.FAILED);
   }
 
   public StartFailure(String reason, Throwable cause) {
-    super(reason, cause);
-    exitCode = ExitCode.FAILED;
+    this(reason, cause, ExitCode.FAILED);
   }
 
   private StartFailure(String reason, @Nullable Throwable cause, ExitCode exitCode) {

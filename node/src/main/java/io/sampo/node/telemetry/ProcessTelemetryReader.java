@@ -3,7 +3,6 @@ package io.sampo.node.telemetry;
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -69,7 +68,7 @@ public final class ProcessTelemetryReader implements Supplier<ProcessTelemetry> 
     long classes =
         ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getName().equals("Metaspace"))
-            .mapToLong(ProcessTelemetryReader::used)
+            .mapToLong(pool -> pool.getUsage().getUsed())
             .sum();
     return new ProcessTelemetry.Memory(
         heap.getCommitted() + other.getCommitted() + direct,
@@ -77,9 +76,5 @@ public final class ProcessTelemetryReader implements Supplier<ProcessTelemetry> 
         classes,
         files.number("proc/self/status", "VmRSS", ":").orElse(0) * BYTES_PER_KIB,
         heap.getCommitted() - heap.getUsed());
-  }
-
-  private static long used(MemoryPoolMXBean pool) {
-    return pool.getUsage().getUsed();
   }
 }

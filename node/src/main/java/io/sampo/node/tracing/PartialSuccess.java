@@ -2,6 +2,7 @@ package io.sampo.node.tracing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sampo.runtime.ByteReader;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
@@ -31,7 +32,7 @@ record PartialSuccess(long rejectedSpans, String message) {
       while (fields.hasRemaining()) {
         int tag = fields.get();
         if (tag == REJECTED_SPANS) {
-          rejected = readVarint(fields);
+          rejected = new ByteReader(fields).varint(Long.MAX_VALUE);
         } else if (tag == ERROR_MESSAGE) {
           message = new String(readBytes(fields), UTF_8);
         } else {
@@ -39,25 +40,14 @@ record PartialSuccess(long rejectedSpans, String message) {
         }
       }
       return new PartialSuccess(rejected, message);
-    } catch (BufferUnderflowException _) {
+    } catch (BufferUnderflowException | IllegalArgumentException _) {
       return NONE;
     }
   }
 
   private static byte[] readBytes(ByteBuffer in) {
-    var bytes = new byte[Math.clamp(readVarint(in), 0, in.remaining())];
+    var bytes = new byte[Math.clamp(new ByteReader(in).varint(Long.MAX_VALUE), 0, in.remaining())];
     in.get(bytes);
     return bytes;
-  }
-
-  private static long readVarint(ByteBuffer in) {
-    long value = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = in.get();
-      value |= (next & 0x7FL) << shift;
-      if (next >= 0) {
-        return value;
-      }
-    }
   }
 }

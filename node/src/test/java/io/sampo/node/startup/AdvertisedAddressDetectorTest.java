@@ -49,6 +49,6 @@ class AdvertisedAddressDetectorTest {
   }
 
   private static PeerUri uri(int port) {
-    return new PeerUri(PeerUri.Scheme.HTTP, "127.0.0.1", port);
+    return new PeerUri(false, "127.0.0.1", port);
   }
 }

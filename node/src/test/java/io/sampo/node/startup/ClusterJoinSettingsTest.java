@@ -9,6 +9,7 @@ import io.sampo.runtime.settings.NodeConfig;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,9 @@ class ClusterJoinSettingsTest {
 
   private PeerUri self(Optional<PeerUri> uri, Optional<PeerUri> bootstrap) throws StartFailure {
     var config = NodeConfig.DEFAULTS.with(StorageKeys.STORAGE_PATH, storage.toString());
-    return ClusterJoinSettings.of(ClusterArguments.of(uri, bootstrap), config).self();
+    return ClusterJoinSettings.of(
+            new ClusterArguments(uri, bootstrap, false, false, List.of()), config)
+        .self();
   }
 
   @Test

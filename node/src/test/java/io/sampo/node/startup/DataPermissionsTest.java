@@ -23,7 +23,7 @@ class DataPermissionsTest {
   void aStartClosesEveryFolderThatTheServerHasFilled() throws Exception {
     var variables =
         Map.of("QDRANT__AUDIT__ENABLED", "true", "QDRANT__AUDIT__DIR", "elsewhere/audit");
-    var alone = ClusterArguments.of(Optional.empty(), Optional.empty());
+    var alone = new ClusterArguments(Optional.empty(), Optional.empty(), false, false, List.of());
     try (var node = StartedNode.start(folder, variables, alone)) {
       for (var route :
           List.of(
