@@ -4,7 +4,7 @@ import ch.qos.logback.core.AsyncAppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.ContextBase;
 import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.core.encoder.EncoderBase;
+import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
 import io.sampo.cluster.api.access.AuditEntry;
@@ -137,22 +137,10 @@ public final class JsonAuditLog implements AuditLog {
   }
 
   /** A pass-through encoder; lines are already formatted on the request's thread. */
-  private static final class Bytes extends EncoderBase<byte[]> {
-    private static final byte[] NOTHING = {};
-
-    @Override
-    public byte[] headerBytes() {
-      return NOTHING;
-    }
-
+  private static final class Bytes extends EchoEncoder<byte[]> {
     @Override
     public byte[] encode(byte[] line) {
       return line;
-    }
-
-    @Override
-    public byte[] footerBytes() {
-      return NOTHING;
     }
   }
 }

@@ -3,7 +3,7 @@ package io.sampo.node.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.encoder.EncoderBase;
+import ch.qos.logback.core.encoder.EchoEncoder;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator.Format;
 import io.sampo.runtime.ErrorTextTruncator;
@@ -24,12 +24,11 @@ import java.util.regex.Pattern;
  * Formats log events as text, or as JSON with the same fields as Qdrant's. Of the MDC, only
  * collection, shard, peer and term are included.
  */
-final class LogEncoder extends EncoderBase<ILoggingEvent> {
+final class LogEncoder extends EchoEncoder<ILoggingEvent> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
   private static final List<String> CONTEXT = List.of("collection", "shard", "peer", "term");
   private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
-  private static final byte[] NOTHING = {};
 
   /**
    * The maximum size of a log message or MDC value. They can be long if they include text from a
@@ -151,15 +150,5 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
         event.getInstant() == null
             ? Instant.ofEpochMilli(event.getTimeStamp())
             : event.getInstant());
-  }
-
-  @Override
-  public byte[] headerBytes() {
-    return NOTHING;
-  }
-
-  @Override
-  public byte[] footerBytes() {
-    return NOTHING;
   }
 }

@@ -8,6 +8,7 @@ import io.sampo.node.config.KamonConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import kamon.metric.MetricBuilding;
 import kamon.metric.MetricRegistry;
 import kamon.prometheus.PrometheusSettings;
@@ -50,26 +51,21 @@ public final class KamonMetricsRegistry {
       NodeHealth health,
       List<CollectionTelemetry> collections,
       TelemetryAnonymizationMode anonymity) {
-    // Create a new registry for each scrape, because the labels depend on the request and on the
-    // current replicas.
-    var samples = new Instruments(KamonConfig.registry());
-    var node = Gauges.of(samples);
-    process.record(node);
-    HealthMetrics.record(node, health);
-    HealthMetrics.backups(node, health.backupSchedules(), anonymity);
-    HealthMetrics.archives(node, health.archives(), anonymity);
-    new ReplicaMetrics(node, anonymity).record(collections, health);
-    return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
+    var sampled =
+        sample(node -> {
+          process.record(node);
+          HealthMetrics.record(node, health);
+          HealthMetrics.backups(node, health.backupSchedules(), anonymity);
+          HealthMetrics.archives(node, health.archives(), anonymity);
+          new ReplicaMetrics(node, anonymity).record(collections, health);
+        });
+    return text() + sampled;
   }
 
   /** Renders the gauges of a standby, if this peer runs its followers. */
   public String text(Optional<LinkStatus> standby, TelemetryAnonymizationMode anonymity) {
     return standby
-        .map(status -> {
-          var samples = new Instruments(KamonConfig.registry());
-          StandbyMetrics.record(Gauges.of(samples), status, anonymity);
-          return format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
-        })
+        .map(status -> sample(node -> HealthMetrics.standby(node, status, anonymity)))
         .orElse("");
   }
 
@@ -77,6 +73,13 @@ public final class KamonMetricsRegistry {
   public String text() {
     refreshes.forEach(Runnable::run);
     return format(instruments);
+  }
+
+  /** Uses a new registry, because the labels depend on the request and on the current replicas. */
+  private static String sample(Consumer<Gauges> recorder) {
+    var samples = new Instruments(KamonConfig.registry());
+    recorder.accept(Gauges.of(samples));
+    return format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
   }
 
   private static String format(Instruments instruments) {
