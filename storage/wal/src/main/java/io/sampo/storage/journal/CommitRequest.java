@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A request to the WAL's commit loop, which completes its future exactly once. */
+/** A request to the WAL's commit loop. */
 sealed interface CommitRequest {
   CompletableFuture<?> response();
 
@@ -24,6 +24,6 @@ sealed interface CommitRequest {
   /** Stops relying on a damaged segment: see {@link GroupCommitAppender#retire}. */
   record Retire(int segment, CompletableFuture<Void> response) implements CommitRequest {}
 
-  /** Fsyncs the WAL and stops its commit loop. */
+  /** Fsyncs the WAL and stops its commit loop. The caller waits for that, not for a response. */
   record Close(CompletableFuture<Void> response) implements CommitRequest {}
 }

@@ -79,7 +79,8 @@ final class GroupCommitAppender {
   }
 
   /** Appends a deletion record, unless it would change nothing. */
-  void delete(CommitRequest.Delete request, CommitGroup group) throws IOException {
+  void delete(CommitRequest.Delete request, CommitGroup group)
+      throws IOException, RejectedWriteException {
     String pid = request.persistenceId();
     long highest = highest(pid, group);
     long upTo = Math.min(request.upTo(), highest);
@@ -91,12 +92,7 @@ final class GroupCommitAppender {
       group.removed.add(pid); // even without a new record: evicted events may still be in the files
     }
     if (upTo > before.upTo() || (upTo == before.upTo() && keptFrom > before.keptFrom())) {
-      try {
-        appendDeletion(pid, upTo, keptFrom, group);
-      } catch (RejectedWriteException e) {
-        request.response().completeExceptionally(e);
-        return;
-      }
+      appendDeletion(pid, upTo, keptFrom, group);
     }
     group.responses.add(() -> request.response().complete(null));
   }
@@ -105,19 +101,15 @@ final class GroupCommitAppender {
    * Closes a damaged segment if it is the active one, and logs each replica's watermarks after it.
    * The log then tells without its index who has lost events, and who has not.
    */
-  void retire(CommitRequest.Retire request, CommitGroup group) throws IOException {
+  void retire(CommitRequest.Retire request, CommitGroup group)
+      throws IOException, RejectedWriteException {
     if (request.segment() == log.activeSegment()) {
       log.roll();
     }
     for (String pid : indexes.current().states().keySet()) {
       var last = deletion(pid, group);
       if (last.segment() <= request.segment()) {
-        try {
-          appendDeletion(pid, last.upTo(), last.keptFrom(), group);
-        } catch (RejectedWriteException e) {
-          request.response().completeExceptionally(e);
-          return;
-        }
+        appendDeletion(pid, last.upTo(), last.keptFrom(), group);
       }
     }
     group.responses.add(() -> request.response().complete(null));

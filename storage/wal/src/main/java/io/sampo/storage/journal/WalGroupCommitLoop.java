@@ -365,16 +365,17 @@ final class WalGroupCommitLoop {
       reject(request, stopped);
       return;
     }
-    switch (request) {
-      case CommitRequest.Append append -> append(append, group);
-      case CommitRequest.Delete delete -> appender.delete(delete, group);
-      case CommitRequest.Retire retire -> appender.retire(retire, group);
-      case CommitRequest.Highest(var pid, var response) ->
-          group.responses.add(() -> response.complete(indexes.current().highest(pid)));
-      case CommitRequest.Close(var reply) -> {
-        closing = true;
-        group.responses.add(() -> reply.complete(null));
+    try {
+      switch (request) {
+        case CommitRequest.Append append -> append(append, group);
+        case CommitRequest.Delete delete -> appender.delete(delete, group);
+        case CommitRequest.Retire retire -> appender.retire(retire, group);
+        case CommitRequest.Highest(var pid, var response) ->
+            group.responses.add(() -> response.complete(indexes.current().highest(pid)));
+        case CommitRequest.Close _ -> closing = true;
       }
+    } catch (RejectedWriteException e) {
+      request.response().completeExceptionally(e);
     }
   }
 
@@ -467,18 +468,7 @@ final class WalGroupCommitLoop {
     } else {
       stop(failure);
     }
-    for (CommitRequest request : group.members) {
-      switch (request) {
-        case CommitRequest.Highest(var pid, var response) when !indexIsBroken ->
-            response.complete(indexes.current().highest(pid));
-        case CommitRequest.Close(var reply) -> reply.complete(null);
-        case CommitRequest.Append _,
-            CommitRequest.Delete _,
-            CommitRequest.Highest _,
-            CommitRequest.Retire _ ->
-            reject(request, failure);
-      }
-    }
+    group.members.forEach(request -> reject(request, failure));
   }
 
   private void noticeFailedLookup() {
@@ -553,10 +543,7 @@ final class WalGroupCommitLoop {
 
   private void reject(CommitRequest request, StorageException failure) {
     switch (request) {
-      case CommitRequest.Close(var response) -> {
-        closing = true;
-        response.complete(null);
-      }
+      case CommitRequest.Close _ -> closing = true;
       case CommitRequest.Highest(var pid, var reply) when !indexIsBroken ->
           reply.complete(indexes.current().highest(pid));
       case CommitRequest.Append _,

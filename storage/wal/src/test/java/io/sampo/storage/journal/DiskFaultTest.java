@@ -353,6 +353,21 @@ class DiskFaultTest {
   }
 
   @Test
+  void closesAlthoughTheDiskFailsBeforeTheLastCommit() {
+    var files = new FaultyFiles(folder);
+    try (var _ = open(files, JournalFixture.settings(folder))) {
+      // The commit finds the segment's end unreadable, and cannot begin the next segment.
+      files.readError = new IOException("Input/output error");
+      files.force = new IOException("Input/output error");
+    }
+
+    try (var journal = open(folder)) {
+      write(journal, "a", 1, 2);
+      assertThat(numbers(journal, "a")).containsExactly(1L, 2L);
+    }
+  }
+
+  @Test
   void replaysGoOnWhileAForceHangs() {
     var files = new FaultyFiles(folder);
     try (var journal = open(files, JournalFixture.settings(folder));
