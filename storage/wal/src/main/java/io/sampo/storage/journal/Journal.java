@@ -194,16 +194,14 @@ final class Journal implements AutoCloseable {
   }
 
   /** Passes up to {@code max} undeleted events of an inclusive sequence range to the sink. */
-  void replay(String persistenceId, long from, long to, long max, ReplayEventSink sink)
-      throws Exception {
-    new WalReplay(indexes, files, eventsOf(persistenceId), persistenceId).run(from, to, max, sink);
+  void replay(String persistenceId, long from, long to, long max, ReplayEventSink sink) {
+    eventsOf(persistenceId).replay(from, to, max, sink);
   }
 
   /** Passes the events {@code from..to} to the sink, including deleted ones still in the WAL. */
-  WalHistoryReadResult history(String persistenceId, long from, long to, WalHistoryReader.Sink sink)
-      throws Exception {
-    return new WalHistoryReader(indexes, eventsOf(persistenceId), persistenceId)
-        .run(from, to, sink);
+  WalHistoryReadResult history(
+      String persistenceId, long from, long to, WalEventReader.HistorySink sink) {
+    return eventsOf(persistenceId).history(from, to, sink);
   }
 
   /** Returns the highest sequence number that has been logged so far, or 0. Does not wait. */
@@ -342,16 +340,9 @@ final class Journal implements AutoCloseable {
 
   private void rejectWaiting() {
     for (var request = queue.poll(); request != null; request = queue.poll()) {
-      switch (request) {
-        case CommitRequest.Close(var response) -> response.complete(null);
-        case CommitRequest.Append _,
-            CommitRequest.Delete _,
-            CommitRequest.Highest _,
-            CommitRequest.Retire _ ->
-            request
-                .response()
-                .completeExceptionally(new IllegalStateException("the replica log is closed"));
-      }
+      request
+          .response()
+          .completeExceptionally(new IllegalStateException("the replica log is closed"));
     }
   }
 

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.persistence.Persistence;
-import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
@@ -87,14 +88,6 @@ public final class JournalExtension implements Extension {
     return started.isDone();
   }
 
-  WalOwner owner() {
-    return owner;
-  }
-
-  JournalListener listener() {
-    return listener;
-  }
-
   /**
    * Starts the {@code sampo.journal} plug-in unless it is already running.
    *
@@ -111,46 +104,28 @@ public final class JournalExtension implements Extension {
    * thread. Other operations continue meanwhile; events appended during the call may or may not be
    * included.
    *
+   * @param sink returns false to stop reading
    * @throws StorageException if the log failed to start or is closed, or a segment cannot be opened
    * @throws IllegalStateException if the log has not started yet, or an event cannot be
    *     deserialized
-   * @throws Exception if the sink throws
    */
   public WalHistoryReadResult history(
-      String persistenceId,
-      long fromSequenceNumber,
-      long toSequenceNumber,
-      RetainedWalEventConsumer sink)
-      throws Exception {
-    var serialization = SerializationExtension.get(system);
-    return journal()
-        .history(
-            persistenceId,
-            fromSequenceNumber,
-            toSequenceNumber,
-            (number, meta, body) ->
-                sink.event(number, deserialized(serialization, persistenceId, number, meta, body)));
+      String persistenceId, long from, long to, Predicate<Object> sink) {
+    WalEventReader.HistorySink decoding =
+        (number, meta, body) -> sink.test(deserialize(persistenceId, number, meta, body));
+    return journal().history(persistenceId, from, to, decoding);
   }
 
   /**
    * Reads the undeleted events after a sequence number for a salvage, and leaves out the lost ones.
    * It throws what {@link #history} does.
    */
-  public void readIntact(
-      String persistenceId, long afterSequenceNumber, RetainedWalEventConsumer sink)
-      throws Exception {
-    var serialization = SerializationExtension.get(system);
+  public void readIntact(String persistenceId, long afterSequenceNumber, Consumer<Object> sink) {
     var intact =
         new ReplayEventSink() {
-          private boolean isWanted = true;
-
           @Override
-          public void event(long number, EventSerializationMetadata meta, ByteBuffer body)
-              throws Exception {
-            isWanted =
-                isWanted
-                    && sink.event(
-                        number, deserialized(serialization, persistenceId, number, meta, body));
+          public void event(long number, EventSerializationMetadata meta, ByteBuffer body) {
+            sink.accept(deserialize(persistenceId, number, meta, body));
           }
 
           @Override
@@ -181,15 +156,11 @@ public final class JournalExtension implements Extension {
     }
   }
 
-  private static Object deserialized(
-      Serialization serialization,
-      String pid,
-      long number,
-      EventSerializationMetadata meta,
-      ByteBuffer body) {
+  private Object deserialize(
+      String pid, long number, EventSerializationMetadata meta, ByteBuffer body) {
     try {
-      return serialization.deserializeByteBuffer(
-          body, meta.serializerId(), meta.serializerManifest());
+      return SerializationExtension.get(system)
+          .deserializeByteBuffer(body, meta.serializerId(), meta.serializerManifest());
     } catch (NotSerializableException e) {
       throw new IllegalStateException(
           "event %d of %s cannot be deserialized".formatted(number, pid), e);
@@ -230,7 +201,11 @@ public final class JournalExtension implements Extension {
     }
   }
 
-  CompletableFuture<Journal> succeeded(Journal journal) {
+  /** Recovers the WAL, which retains up to {@code heldBytes} for readers of changes. Blocks. */
+  CompletableFuture<Journal> open(JournalSettings settings, long heldBytes) {
+    var journal =
+        Journal.open(
+            settings, listener, System::nanoTime, new HistoryHolds(heldBytes, holds), owner);
     started.complete(journal);
     started = CompletableFuture.completedFuture(journal); // an earlier attempt may have failed
     return started;

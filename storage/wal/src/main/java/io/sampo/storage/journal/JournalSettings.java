@@ -1,7 +1,10 @@
 package io.sampo.storage.journal;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The WAL's settings, which {@code reference.conf} documents.
@@ -59,6 +62,34 @@ public record JournalSettings(
     within("history-bytes", historyBytes, 0, 1L << 50);
     within("reclaim-lag", reclaimLag, 1, 1 << 20);
     within("replay-threads", replayThreads, 1, 64);
+  }
+
+  /** Reads the configuration that Pekko hands to a journal. */
+  static JournalSettings read(Config config) {
+    return new JournalSettings(
+        Path.of(config.getString("dir")),
+        readFsync(config),
+        config.getDuration("fsync-interval"),
+        config.getMemorySize("segment-bytes").toBytes(),
+        Math.toIntExact(config.getMemorySize("buffer-bytes").toBytes()),
+        config.getMemorySize("group-bytes").toBytes(),
+        Math.toIntExact(config.getMemorySize("max-write-bytes").toBytes()),
+        config.getInt("queue-length"),
+        config.getMemorySize("reserve-bytes").toBytes(),
+        config.getMemorySize("history-bytes").toBytes(),
+        config.getInt("reclaim-lag"),
+        config.getInt("replay-threads"));
+  }
+
+  private static Fsync readFsync(Config config) {
+    String value = config.getString("fsync");
+    for (var fsync : Fsync.values()) {
+      if (fsync.name().toLowerCase(Locale.ROOT).equals(value)) {
+        return fsync;
+      }
+    }
+    throw new ConfigException.BadValue(
+        config.getValue("fsync").origin(), "fsync", "one of always, interval, never: " + value);
   }
 
   private static void within(String key, long value, long least, long most) {

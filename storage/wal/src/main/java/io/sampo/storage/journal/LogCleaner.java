@@ -174,7 +174,7 @@ final class LogCleaner {
     }
     long writtenMillis = files.modifiedMillis(segment);
     for (var state : index.states().entrySet()) {
-      if (index.space().hasHistory(segment, state.getValue().number)
+      if (index.space().lastOf(segment, state.getValue().number) > 0
           && holds.covers(state.getKey(), writtenMillis)) {
         return historyBytes < files.usableBytes();
       }

@@ -19,8 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.ReadOptions;
@@ -428,12 +430,7 @@ final class LogIndex implements AutoCloseable {
 
   /** Locates the first {@code max} undeleted events with sequence numbers {@code from..to}. */
   List<Entry> entries(String persistenceId, long from, long to, int max) {
-    return guarded(() -> {
-      var state = pids.get(persistenceId);
-      return state == null
-          ? List.of()
-          : entriesOf(state.number, Math.max(from, state.deletedTo + 1), to, max);
-    });
+    return locate(persistenceId, state -> Math.max(from, state.deletedTo + 1), to, max);
   }
 
   /**
@@ -442,12 +439,7 @@ final class LogIndex implements AutoCloseable {
    * #firstRetained} afterwards.
    */
   List<Entry> kept(String persistenceId, long from, long to, int max) {
-    return guarded(() -> {
-      var state = pids.get(persistenceId);
-      return state == null
-          ? List.of()
-          : entriesOf(state.number, Math.max(from, state.keptFrom), to, max);
-    });
+    return locate(persistenceId, state -> Math.max(from, state.keptFrom), to, max);
   }
 
   /** Returns the location of a live event. */
@@ -455,6 +447,13 @@ final class LogIndex implements AutoCloseable {
     return entries(persistenceId, sequenceNumber, sequenceNumber, 1).stream()
         .findFirst()
         .map(Entry::location);
+  }
+
+  private List<Entry> locate(
+      String persistenceId, ToLongFunction<PersistenceIdSequenceNumbers> from, long to, int max) {
+    var state = pids.get(persistenceId);
+    return guarded(() ->
+        state == null ? List.of() : entriesOf(state.number, from.applyAsLong(state), to, max));
   }
 
   private List<Entry> entriesOf(int pidNumber, long from, long to, int max) {
@@ -476,11 +475,7 @@ final class LogIndex implements AutoCloseable {
     return found;
   }
 
-  private interface EntryReader {
-    void read(byte[] key, byte[] value);
-  }
-
-  private void scan(byte prefix, EntryReader reader) {
+  private void scan(byte prefix, BiConsumer<byte[], byte[]> reader) {
     try (var iterator = db.iterator(new ReadOptions().verifyChecksums(true).fillCache(false))) {
       iterator.seek(new byte[] {prefix});
       while (iterator.hasNext()) {
@@ -488,7 +483,7 @@ final class LogIndex implements AutoCloseable {
         if (entry.getKey()[0] != prefix) {
           break;
         }
-        reader.read(entry.getKey(), entry.getValue());
+        reader.accept(entry.getKey(), entry.getValue());
       }
     }
   }

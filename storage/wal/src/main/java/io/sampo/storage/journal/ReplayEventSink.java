@@ -7,8 +7,7 @@ import java.nio.ByteBuffer;
 /** Receives the events of a replay in sequence number order. */
 interface ReplayEventSink {
   /** Receives one event. The body is little-endian and stays valid while it is referenced. */
-  void event(long sequenceNumber, EventSerializationMetadata meta, ByteBuffer body)
-      throws Exception;
+  void event(long sequenceNumber, EventSerializationMetadata meta, ByteBuffer body);
 
   /** Receives the damage in place of an event. The replay continues unless this throws. */
   default void lost(long sequenceNumber, StorageFailure.Corrupt damage) {

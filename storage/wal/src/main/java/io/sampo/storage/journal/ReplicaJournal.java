@@ -7,13 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -39,7 +37,9 @@ public final class ReplicaJournal extends AsyncWriteJournal {
 
   private final ExtendedActorSystem system;
   private final Serialization serialization;
-  private final Supplier<CompletableFuture<Journal>> opener;
+  private final JournalExtension log;
+  private final JournalSettings settings;
+  private final long heldBytes;
   private volatile CompletableFuture<Journal> started;
   private final ExecutorService replays;
 
@@ -47,31 +47,24 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   public ReplicaJournal(Config config) {
     this.system = (ExtendedActorSystem) context().system();
     this.serialization = SerializationExtension.get(system);
-    var log = JournalExtension.get(system);
-    var settings = settings(config, log);
-    this.replays =
-        Executors.newFixedThreadPool(
-            settings.replayThreads(),
-            Thread.ofPlatform().name("replica-log-replay-", 0).daemon(true).factory());
-    var holds = new HistoryHolds(config.getBytes("changes-bytes"), log.holds());
-    this.opener = () -> start(settings, holds, log);
-    this.started = opener.get();
-  }
-
-  private static JournalSettings settings(Config config, JournalExtension log) {
+    this.log = JournalExtension.get(system);
     try {
-      return JournalSettingsReader.read(config);
+      this.settings = JournalSettings.read(config);
     } catch (RuntimeException e) {
       log.failed(e);
       throw e;
     }
+    this.replays =
+        Executors.newFixedThreadPool(
+            settings.replayThreads(),
+            Thread.ofPlatform().name("replica-log-replay-", 0).daemon(true).factory());
+    this.heldBytes = config.getBytes("changes-bytes");
+    this.started = open();
   }
 
-  private static CompletableFuture<Journal> start(
-      JournalSettings settings, HistoryHolds holds, JournalExtension log) {
+  private CompletableFuture<Journal> open() {
     try {
-      return log.succeeded(
-          Journal.open(settings, log.listener(), System::nanoTime, holds, log.owner()));
+      return log.open(settings, heldBytes);
     } catch (StorageException e) {
       LOG.error("failed to open the WAL: {}", e.getMessage());
       log.failed(e);
@@ -121,7 +114,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     if (started.isCompletedExceptionally()) {
-      started = opener.get();
+      started = open();
     }
     return with(journal -> journal.highest(persistenceId));
   }
@@ -155,8 +148,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   private ReplayEventSink sinkOf(String persistenceId, Consumer<PersistentRepr> actor) {
     return new ReplayEventSink() {
       @Override
-      public void event(long number, EventSerializationMetadata meta, ByteBuffer body)
-          throws Exception {
+      public void event(long number, EventSerializationMetadata meta, ByteBuffer body) {
         actor.accept(messageOf(persistenceId, number, meta, body));
       }
 
@@ -170,17 +162,14 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   }
 
   private PersistentRepr messageOf(
-      String persistenceId, long sequenceNumber, EventSerializationMetadata meta, ByteBuffer body)
-      throws Exception {
-    Callable<Object> decoder =
-        () ->
+      String persistenceId, long sequenceNumber, EventSerializationMetadata meta, ByteBuffer body) {
+    var event =
+        new ReplayedEvent(() ->
             serialization.deserializeByteBuffer(
-                body, meta.serializerId(), meta.serializerManifest());
+                body, meta.serializerId(), meta.serializerManifest()));
     var serializer = serialization.serializerByIdentity().get(meta.serializerId());
     return PersistentRepr.apply(
-            serializer.exists(ReplayedEvent.Deferring.class::isInstance)
-                ? new ReplayedEvent(decoder)
-                : decoder.call(),
+            serializer.exists(ReplayedEvent.Deferring.class::isInstance) ? event : event.decode(),
             sequenceNumber,
             persistenceId,
             meta.eventManifest(),

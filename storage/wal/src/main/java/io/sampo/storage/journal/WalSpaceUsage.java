@@ -86,11 +86,6 @@ final class WalSpaceUsage {
     return historyOf.getOrDefault(segment, 0L);
   }
 
-  /** Returns true if a segment retains deleted events of this replica. */
-  boolean hasHistory(int segment, int pidNumber) {
-    return history.getOrDefault(segment, Map.of()).containsKey(pidNumber);
-  }
-
   /** Returns the bytes of deleted events that the whole WAL retains for replica catch-up. */
   long historyBytes() {
     return historyBytes;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -92,22 +93,8 @@ final class WalWriter implements AutoCloseable {
    */
   void append(List<? extends WalSerializableEvent> events, List<WalIndexUpdate> changes)
       throws IOException, RejectedWriteException {
-    rollWhenFull();
-    while (true) {
-      int start = buffer.position();
-      try {
-        var encoded = encode(events);
-        changes.addAll(encoded);
-        lastEventSegment = segment;
-        return;
-      } catch (BufferOverflowException tooSmall) {
-        buffer.position(start);
-        makeRoom();
-      } catch (Exception e) {
-        buffer.position(start);
-        throw new RejectedWriteException("the event cannot be serialized: " + e, e);
-      }
-    }
+    changes.addAll(appendEncoded(() -> encode(events)));
+    lastEventSegment = segment;
   }
 
   private List<WalIndexUpdate> encode(List<? extends WalSerializableEvent> events)
@@ -131,29 +118,29 @@ final class WalWriter implements AutoCloseable {
   WalIndexUpdate.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
       throws IOException, RejectedWriteException {
     var location =
-        appendSmall(
+        appendEncoded(
             () -> RecordWriter.deletion(buffer, place(), persistenceId, upTo, highest, keptFrom));
     return new WalIndexUpdate.Delete(persistenceId, upTo, highest, keptFrom, location.segment());
   }
 
   /** Copies a record to the end of the WAL for compaction, and returns its new location. */
   RecordLocation appendCopy(LogRecord original) throws IOException, RejectedWriteException {
-    return appendSmall(() -> RecordWriter.copy(buffer, place(), original));
+    return appendEncoded(() -> RecordWriter.copy(buffer, place(), original));
   }
 
-  private interface Encoder {
-    RecordLocation encode();
-  }
-
-  private RecordLocation appendSmall(Encoder encoder) throws IOException, RejectedWriteException {
+  /** Runs an encoder again until its records fit into the buffer. */
+  private <T> T appendEncoded(Callable<T> encoder) throws IOException, RejectedWriteException {
     rollWhenFull();
     while (true) {
       int start = buffer.position();
       try {
-        return encoder.encode();
+        return encoder.call();
       } catch (BufferOverflowException tooSmall) {
         buffer.position(start);
         makeRoom();
+      } catch (Exception e) {
+        buffer.position(start);
+        throw new RejectedWriteException("the event cannot be serialized: " + e, e);
       }
     }
   }

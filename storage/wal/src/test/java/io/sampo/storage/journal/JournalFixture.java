@@ -94,31 +94,19 @@ final class JournalFixture {
 
   static List<String> texts(Journal journal, String pid, long from, long to, long max) {
     var texts = new ArrayList<String>();
-    try {
-      journal.replay(
-          pid,
-          from,
-          to,
-          max,
-          (number, meta, body) -> texts.add(StandardCharsets.UTF_8.decode(body).toString()));
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    journal.replay(
+        pid,
+        from,
+        to,
+        max,
+        (number, meta, body) -> texts.add(StandardCharsets.UTF_8.decode(body).toString()));
     return texts;
   }
 
   static List<Long> numbers(Journal journal, String pid) {
     var numbers = new ArrayList<Long>();
-    try {
-      journal.replay(
-          pid, 1, Long.MAX_VALUE, Long.MAX_VALUE, (number, meta, body) -> numbers.add(number));
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    journal.replay(
+        pid, 1, Long.MAX_VALUE, Long.MAX_VALUE, (number, meta, body) -> numbers.add(number));
     return numbers;
   }
 
@@ -160,23 +148,17 @@ final class JournalFixture {
    */
   static WalHistoryReadResult history(
       Journal journal, String pid, long from, long to, List<Long> numbers) {
-    try {
-      return journal.history(
-          pid,
-          from,
-          to,
-          (number, meta, body) -> {
-            assertThat(StandardCharsets.UTF_8.decode(body).toString())
-                .startsWith(TestEvent.text(pid, number));
-            assertThat(meta).isEqualTo(TestEvent.of(pid, number, "").meta());
-            numbers.add(number);
-            return true;
-          });
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    return journal.history(
+        pid,
+        from,
+        to,
+        (number, meta, body) -> {
+          assertThat(StandardCharsets.UTF_8.decode(body).toString())
+              .startsWith(TestEvent.text(pid, number));
+          assertThat(meta).isEqualTo(TestEvent.of(pid, number, "").meta());
+          numbers.add(number);
+          return true;
+        });
   }
 
   /**

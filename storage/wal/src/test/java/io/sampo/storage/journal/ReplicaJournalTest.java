@@ -362,7 +362,7 @@ class ReplicaJournalTest {
       assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5)).hasSize(1);
       assertThat(log.firstRetained("a")).isEqualTo(1);
       var read = new ArrayList<>();
-      var end = log.history("a", 2, Long.MAX_VALUE, (number, event) -> read.add(event));
+      var end = log.history("a", 2, Long.MAX_VALUE, read::add);
       assertThat(end).isEqualTo(new WalHistoryReadResult.Complete(5));
       assertThat(read)
           .usingRecursiveComparison()

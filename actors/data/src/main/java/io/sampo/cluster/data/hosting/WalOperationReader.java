@@ -30,17 +30,11 @@ public final class WalOperationReader implements RetainedWalReader {
 
   @Override
   public boolean read(String persistenceId, long from, long to, Predicate<ReplicaEvent> sink) {
-    try {
-      var end = log.history(persistenceId, from, to, (_, event) -> sink.test((ReplicaEvent) event));
-      return switch (end) {
-        case WalHistoryReadResult.Complete(var last) -> last >= to;
-        case WalHistoryReadResult.Stopped _ -> true;
-        case WalHistoryReadResult.NotRetained _ -> false;
-      };
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IllegalStateException("the history of " + persistenceId + " cannot be read", e);
-    }
+    var end = log.history(persistenceId, from, to, event -> sink.test((ReplicaEvent) event));
+    return switch (end) {
+      case WalHistoryReadResult.Complete(var last) -> last >= to;
+      case WalHistoryReadResult.Stopped _ -> true;
+      case WalHistoryReadResult.NotRetained _ -> false;
+    };
   }
 }

@@ -4,15 +4,14 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.journal.JournalExtension;
-import io.sampo.storage.journal.RetainedWalEventConsumer;
 import io.sampo.storage.journal.WalHistoryReadResult;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.segment.Manifest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads the intact events of a replica that is set aside, whose WAL does not grow. Blocks. */
 record WalRemains(JournalExtension journal, ReplicaId id, Optional<Manifest> manifest) {
@@ -32,10 +31,7 @@ record WalRemains(JournalExtension journal, ReplicaId id, Optional<Manifest> man
 
   /** Reads the events that the files lack. Lost ones leave gaps. */
   void readUnflushed(Consumer<ReplicaEvent> events) {
-    read(() -> {
-      journal.readIntact(id.persistenceId(), flushed(), consumer(events));
-      return true;
-    });
+    journal.readIntact(id.persistenceId(), flushed(), event -> events.accept((ReplicaEvent) event));
   }
 
   /** Reads the last replicated operations that the files contain. Returns false at a gap. */
@@ -43,9 +39,8 @@ record WalRemains(JournalExtension journal, ReplicaId id, Optional<Manifest> man
     long from = Math.max(journal.firstRetained(id.persistenceId()), flushed() - MAX_HISTORY);
     try {
       return from > flushed()
-          || read(() ->
-              journal.history(id.persistenceId(), from, flushed(), consumer(replicated(operations)))
-                  instanceof WalHistoryReadResult.Complete);
+          || journal.history(id.persistenceId(), from, flushed(), toTheEnd(replicated(operations)))
+              instanceof WalHistoryReadResult.Complete;
     } catch (StorageException e) {
       e.throwUnlessDamage();
       return false;
@@ -71,20 +66,10 @@ record WalRemains(JournalExtension journal, ReplicaId id, Optional<Manifest> man
     };
   }
 
-  private static RetainedWalEventConsumer consumer(Consumer<ReplicaEvent> events) {
-    return (_, event) -> {
+  private static Predicate<Object> toTheEnd(Consumer<ReplicaEvent> events) {
+    return event -> {
       events.accept((ReplicaEvent) event);
       return true;
     };
-  }
-
-  private boolean read(Callable<Boolean> reading) {
-    try {
-      return reading.call();
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IllegalStateException("the WAL of shard " + id.shard() + " cannot be read", e);
-    }
   }
 }
