@@ -97,11 +97,9 @@ final class LargeClusterSimulation implements AutoCloseable {
       try (var store = member.disk().open()) {
         store.write(
             new KeyValueBatch()
-                .put(RaftStoreKeys.identity(), RaftStoreCodec.identity(member.id(), CLUSTER))
-                .put(
-                    RaftStoreKeys.voting(),
-                    RaftStoreCodec.voting(all.indexOf(member.id()) < VOTERS))
-                .put(RaftStoreKeys.firstMembers(), RaftStoreCodec.view(view)),
+                .put(RaftStoreKeys.IDENTITY, RaftStoreCodec.identity(member.id(), CLUSTER))
+                .put(RaftStoreKeys.VOTING, RaftStoreCodec.voting(all.indexOf(member.id()) < VOTERS))
+                .put(RaftStoreKeys.FIRST_MEMBERS, RaftStoreCodec.view(view)),
             true);
       }
     }

@@ -3,6 +3,7 @@ package io.sampo.cluster.raft;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
+import java.time.Clock;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -11,10 +12,10 @@ import java.util.function.ToLongFunction;
 /** Exposes the leader's replication progress for each follower. Confined to the Raft thread. */
 final class FollowerProgress {
   private final RaftNodeImpl node;
-  private final MicroRaftClock clock;
+  private final Clock clock;
   private final RaftState state;
 
-  FollowerProgress(RaftNodeImpl node, MicroRaftClock clock) {
+  FollowerProgress(RaftNodeImpl node, Clock clock) {
     this.node = node;
     this.clock = clock;
     this.state = node.state();

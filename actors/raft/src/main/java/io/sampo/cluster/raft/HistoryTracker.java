@@ -127,7 +127,7 @@ final class HistoryTracker {
     @Override
     public void write(KeyValueBatch changes, boolean sync) {
       if (!applied.tenures().equals(stored.tenures())) {
-        changes.put(RaftStoreKeys.history(), RaftStoreCodec.history(applied));
+        changes.put(RaftStoreKeys.HISTORY, RaftStoreCodec.history(applied));
       }
       store.write(changes, sync);
       stored = applied;

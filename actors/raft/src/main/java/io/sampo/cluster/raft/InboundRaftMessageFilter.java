@@ -19,7 +19,6 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,23 +33,17 @@ final class InboundRaftMessageFilter {
   private final RaftNodeImpl node;
   private final RaftState state;
   private final HistoryTracker history;
-  private final Set<MicroRaftWorkaroundFlag> guards;
-  private final RaftCounters counters;
+  private final MicroRaftWorkarounds guards;
   private final MajorityQuorumEnforcer quorumEnforcer;
 
   /** The highest commit index that a leader has sent. */
   private long announcedCommit;
 
-  InboundRaftMessageFilter(
-      RaftNodeImpl node,
-      HistoryTracker history,
-      Set<MicroRaftWorkaroundFlag> guards,
-      RaftCounters counters) {
+  InboundRaftMessageFilter(RaftNodeImpl node, HistoryTracker history, MicroRaftWorkarounds guards) {
     this.node = node;
     this.state = node.state();
     this.history = history;
     this.guards = guards;
-    this.counters = counters;
     this.quorumEnforcer = new MajorityQuorumEnforcer(node);
   }
 
@@ -60,10 +53,11 @@ final class InboundRaftMessageFilter {
     }
     boolean startsElection =
         message instanceof PreVoteResponse || message instanceof TriggerLeaderElectionRequest;
-    if (needed(MicroRaftWorkaroundFlag.DEMOTED_CANDIDATE, startsElection && isDemoted(state))) {
+    if (guards.needed(
+        MicroRaftWorkaroundFlag.DEMOTED_CANDIDATE, startsElection && isDemoted(state))) {
       return;
     }
-    if (needed(
+    if (guards.needed(
         MicroRaftWorkaroundFlag.FORKED_HISTORY,
         (startsElection && lacksAppliedEntries())
             || (ofSender != null && contradictsApplied(message, ofSender)))) {
@@ -76,9 +70,9 @@ final class InboundRaftMessageFilter {
     switch (message) {
       case AppendEntriesRequest request -> append(request);
       case InstallSnapshotRequest request -> snapshot(request);
-      case AppendEntriesSuccessResponse response -> respond(response);
+      case AppendEntriesSuccessResponse response -> appended(response);
       case AppendEntriesFailureResponse reply -> rejected(reply);
-      case InstallSnapshotResponse answer -> respond(withoutQuery(answer));
+      case InstallSnapshotResponse answer -> node.handle(withoutQuery(answer));
       case PreVoteResponse answer -> preVoted(answer);
       default -> node.handle(message); // MicroRaft checks the terms of votes itself
     }
@@ -89,22 +83,11 @@ final class InboundRaftMessageFilter {
     return state.role() == RaftRole.FOLLOWER && !state.isVotingMember(state.localEndpoint());
   }
 
-  private boolean needed(MicroRaftWorkaroundFlag guard, boolean condition) {
-    if (condition && guards.contains(guard)) {
-      counters.hit(guard);
-      return true;
-    }
-    return false;
-  }
-
-  private void respond(RaftMessage response) {
-    if (guards.contains(MicroRaftWorkaroundFlag.MAJORITY)
-        && response instanceof AppendEntriesSuccessResponse appended) {
-      if (quorumEnforcer.pass(appended)) {
-        counters.hit(MicroRaftWorkaroundFlag.MAJORITY);
-      }
-    } else {
+  private void appended(AppendEntriesSuccessResponse response) {
+    if (!guards.isEnabled(MicroRaftWorkaroundFlag.MAJORITY)) {
       node.handle(response);
+    } else if (quorumEnforcer.pass(response)) {
+      guards.hit(MicroRaftWorkaroundFlag.MAJORITY);
     }
   }
 
@@ -115,7 +98,7 @@ final class InboundRaftMessageFilter {
    */
   private void rejected(AppendEntriesFailureResponse response) {
     long rejectedIndex = stepBack(response);
-    respond(
+    node.handle(
         MODELS
             .createAppendEntriesFailureResponseBuilder()
             .setGroupId(response.getGroupId())
@@ -123,7 +106,7 @@ final class InboundRaftMessageFilter {
             .setTerm(response.getTerm())
             .setExpectedNextIndex(rejectedIndex)
             .setQuerySequenceNumber(
-                guards.contains(MicroRaftWorkaroundFlag.MAJORITY)
+                guards.isEnabled(MicroRaftWorkaroundFlag.MAJORITY)
                     ? 0
                     : response.getQuerySequenceNumber())
             .setFlowControlSequenceNumber(response.getFlowControlSequenceNumber())
@@ -149,7 +132,7 @@ final class InboundRaftMessageFilter {
     long distance = state.log().lastLogOrSnapshotIndex() + 1 - rejected;
     long least = Math.max(state.log().snapshotIndex(), follower.matchIndex()) + 2;
     long further = Math.max(rejected - distance, least);
-    if (needed(MicroRaftWorkaroundFlag.SLOW_BACKTRACKING, further < rejected)) {
+    if (guards.needed(MicroRaftWorkaroundFlag.SLOW_BACKTRACKING, further < rejected)) {
       follower.nextIndex(further);
     }
     return follower.nextIndex();
@@ -162,7 +145,7 @@ final class InboundRaftMessageFilter {
    */
   private void forgetLostEntries(MemberId member, FollowerState follower, long missingIndex) {
     long acknowledged = Math.max(follower.matchIndex(), quorumEnforcer.acknowledgedBy(member));
-    if (needed(
+    if (guards.needed(
         MicroRaftWorkaroundFlag.ROLLED_BACK_FOLLOWER,
         missingIndex > 0 && missingIndex <= acknowledged)) {
       LOG.warn(
@@ -176,7 +159,7 @@ final class InboundRaftMessageFilter {
   }
 
   private RaftMessage withoutQuery(InstallSnapshotResponse response) {
-    return !guards.contains(MicroRaftWorkaroundFlag.MAJORITY)
+    return !guards.isEnabled(MicroRaftWorkaroundFlag.MAJORITY)
         ? response
         : MODELS
             .createInstallSnapshotResponseBuilder()
@@ -195,7 +178,7 @@ final class InboundRaftMessageFilter {
    * responder's term, which MicroRaft fails to do.
    */
   private void preVoted(PreVoteResponse response) {
-    if (needed(
+    if (guards.needed(
         MicroRaftWorkaroundFlag.UNHEARD_TERM,
         !response.isGranted()
             && response.getTerm() > state.term() + 1
@@ -241,7 +224,7 @@ final class InboundRaftMessageFilter {
   /** MicroRaft asserts that a term has one leader, but a restored majority can elect a second. */
   private void forgetLeaderOfReusedTerm(RaftMessage message) {
     var known = state.leader();
-    if (needed(
+    if (guards.needed(
         MicroRaftWorkaroundFlag.REUSED_TERM,
         message.getTerm() == state.term() && known != null && !known.equals(message.getSender()))) {
       node.toFollower(state.term());
@@ -253,7 +236,7 @@ final class InboundRaftMessageFilter {
   private void truncateReusedTerm(RaftMessage message, LogHistory ofLeader) {
     long unapplied = history.applied().end() + 1;
     long index = history.logged().since(unapplied).findReusedTerm(ofLeader).orElse(0);
-    if (needed(MicroRaftWorkaroundFlag.REUSED_TERM, index >= unapplied)) {
+    if (guards.needed(MicroRaftWorkaroundFlag.REUSED_TERM, index >= unapplied)) {
       acceptLeader(message);
       truncate(index);
     }
@@ -262,7 +245,7 @@ final class InboundRaftMessageFilter {
   // --- appends
 
   boolean isOutdatedSoleVoter() {
-    return needed(
+    return guards.needed(
         MicroRaftWorkaroundFlag.OUTDATED_SOLE_VOTER,
         state.leaderState() == null
             && state.votingMemberCount() == 1
@@ -295,7 +278,7 @@ final class InboundRaftMessageFilter {
         changes.size() > 1
             ? changes.get(changes.size() - 2)
             : prepared <= request.getPreviousLogIndex() ? prepared : 0;
-    return needed(
+    return guards.needed(
             MicroRaftWorkaroundFlag.LATEST_MEMBERS,
             committed > state.commitIndex() && committed > request.getCommitIndex())
         ? withCommitIndex(request, committed)
@@ -321,10 +304,10 @@ final class InboundRaftMessageFilter {
   // --- snapshots
 
   private void snapshot(InstallSnapshotRequest request) {
-    if (needed(MicroRaftWorkaroundFlag.MIXED_SNAPSHOT, !request.isSenderLeader())) {
+    if (guards.needed(MicroRaftWorkaroundFlag.MIXED_SNAPSHOT, !request.isSenderLeader())) {
       return; // the sender is no longer the leader
     }
-    if (needed(MicroRaftWorkaroundFlag.CONTRADICTED_SUFFIX, contradictsLog(request))) {
+    if (guards.needed(MicroRaftWorkaroundFlag.CONTRADICTED_SUFFIX, contradictsLog(request))) {
       acceptLeader(request);
       truncate(request.getSnapshotIndex());
     }

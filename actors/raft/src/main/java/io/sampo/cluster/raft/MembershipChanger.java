@@ -11,7 +11,6 @@ import io.microraft.impl.util.OrderedFuture;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -19,23 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class MembershipChanger {
 
   private final RaftNodeImpl node;
-  private final MicroRaftMemberId self;
   private final FollowerProgress followers;
-  private final Set<MicroRaftWorkaroundFlag> guards;
-  private final RaftCounters counters;
+  private final MicroRaftWorkarounds guards;
   private final RaftState state;
 
-  MembershipChanger(
-      RaftNodeImpl node,
-      MicroRaftMemberId self,
-      FollowerProgress followers,
-      Set<MicroRaftWorkaroundFlag> guards,
-      RaftCounters counters) {
+  MembershipChanger(RaftNodeImpl node, FollowerProgress followers, MicroRaftWorkarounds guards) {
     this.node = node;
-    this.self = self;
     this.followers = followers;
     this.guards = guards;
-    this.counters = counters;
     this.state = node.state();
   }
 
@@ -44,16 +34,16 @@ final class MembershipChanger {
     if (state.role() != RaftRole.LEADER) {
       return CompletableFuture.failedFuture(node.newNotLeaderException());
     }
-    if (change.equals(new MembershipChange.Remove(self.member()))
-        && guards.contains(MicroRaftWorkaroundFlag.LEAVING_LEADER)) {
-      counters.hit(MicroRaftWorkaroundFlag.LEAVING_LEADER);
+    var member = new MicroRaftMemberId(change.member());
+    boolean isLeaving =
+        change instanceof MembershipChange.Remove && member.equals(state.localEndpoint());
+    if (guards.needed(MicroRaftWorkaroundFlag.LEAVING_LEADER, isLeaving)) {
       return handOver();
     }
-    var rejection = validate(change);
+    var rejection = validate(change, member);
     if (rejection != null) {
       return CompletableFuture.failedFuture(rejection);
     }
-    var member = new MicroRaftMemberId(change.member());
     return switch (change) {
       case MembershipChange.AddLearner _, MembershipChange.Demote _ -> makeLearner(member);
       case MembershipChange.Promote _ ->
@@ -122,8 +112,7 @@ final class MembershipChanger {
         });
   }
 
-  private @Nullable ConsensusException validate(MembershipChange change) {
-    var member = new MicroRaftMemberId(change.member());
+  private @Nullable ConsensusException validate(MembershipChange change, MicroRaftMemberId member) {
     return switch (change) {
       case MembershipChange.AddLearner _
           when state.isKnownMember(member) || state.initialMembers().isKnownMember(member) ->
@@ -137,13 +126,10 @@ final class MembershipChanger {
 
   private @Nullable ConsensusException validateRemoval(MicroRaftMemberId member) {
     var transfer = state.leadershipTransferState();
-    if (transfer == null
-        || !transfer.endpoint().equals(member)
-        || !guards.contains(MicroRaftWorkaroundFlag.REMOVED_SUCCESSOR)) {
-      return null;
-    }
-    counters.hit(MicroRaftWorkaroundFlag.REMOVED_SUCCESSOR);
-    return new ConsensusException(Kind.NOT_NOW, member.member() + " is about to lead");
+    boolean isSuccessor = transfer != null && transfer.endpoint().equals(member);
+    return guards.needed(MicroRaftWorkaroundFlag.REMOVED_SUCCESSOR, isSuccessor)
+        ? new ConsensusException(Kind.NOT_NOW, member.member() + " is about to lead")
+        : null;
   }
 
   /**
@@ -151,7 +137,9 @@ final class MembershipChanger {
    * election, and would deny its vote to the other, whose log is shorter (Raft thesis §4.2.2).
    */
   private @Nullable ConsensusException validateDemotion(MicroRaftMemberId voter) {
-    return voter.equals(self) || !state.isVotingMember(voter) || state.votingMemberCount() <= 2
+    return voter.equals(state.localEndpoint())
+            || !state.isVotingMember(voter)
+            || state.votingMemberCount() <= 2
         ? new ConsensusException(Kind.REFUSED, voter.member() + " cannot be demoted")
         : null;
   }
@@ -160,18 +148,15 @@ final class MembershipChanger {
     if (!state.isKnownMember(learner) || state.isVotingMember(learner)) {
       return new ConsensusException(Kind.REFUSED, learner.member() + " is no learner");
     }
-    if (!guards.contains(MicroRaftWorkaroundFlag.CAUGHT_UP_VOTER)) {
-      return null;
-    }
     var follower = state.leaderState().getFollowerStateOrNull(learner);
-    if (follower == null
-        || follower.matchIndex() < state.commitIndex()
-        || followers.isSilentSince(follower.responseTimestamp())) {
-      counters.hit(MicroRaftWorkaroundFlag.CAUGHT_UP_VOTER);
-      return new ConsensusException(
-          Kind.NOT_NOW, learner.member() + " has not caught up, or is silent");
-    }
-    return null;
+    boolean lags =
+        follower == null
+            || follower.matchIndex() < state.commitIndex()
+            || followers.isSilentSince(follower.responseTimestamp());
+    return guards.needed(MicroRaftWorkaroundFlag.CAUGHT_UP_VOTER, lags)
+        ? new ConsensusException(
+            Kind.NOT_NOW, learner.member() + " has not caught up, or is silent")
+        : null;
   }
 
   CompletableFuture<?> transferLeadership(MemberId to) {

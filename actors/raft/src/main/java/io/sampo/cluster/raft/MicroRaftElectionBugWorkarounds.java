@@ -6,7 +6,6 @@ import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Works around two MicroRaft election bugs: a candidate that never gives up, and a leader that does
@@ -18,20 +17,15 @@ final class MicroRaftElectionBugWorkarounds {
 
   private final RaftNodeImpl node;
   private final FollowerProgress followers;
-  private final Set<MicroRaftWorkaroundFlag> guards;
-  private final RaftCounters counters;
+  private final MicroRaftWorkarounds guards;
   private final RaftState state;
   private int termBeforeCandidacy;
 
   MicroRaftElectionBugWorkarounds(
-      RaftNodeImpl node,
-      FollowerProgress followers,
-      Set<MicroRaftWorkaroundFlag> guards,
-      RaftCounters counters) {
+      RaftNodeImpl node, FollowerProgress followers, MicroRaftWorkarounds guards) {
     this.node = node;
     this.followers = followers;
     this.guards = guards;
-    this.counters = counters;
     this.state = node.state();
     this.termBeforeCandidacy = state.term();
   }
@@ -41,8 +35,7 @@ final class MicroRaftElectionBugWorkarounds {
    * it has lost its quorum.
    */
   void beat() {
-    if (guards.contains(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS) && hasLostQuorum()) {
-      counters.hit(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS);
+    if (guards.needed(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS, hasLostQuorum())) {
       node.toFollower(state.term());
     }
     limitCandidacy();
@@ -52,10 +45,10 @@ final class MicroRaftElectionBugWorkarounds {
    * Makes a candidate that keeps losing a follower again. It keeps its vote for the current term.
    */
   private void limitCandidacy() {
-    if (guards.contains(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY)
-        && state.role() == RaftRole.CANDIDATE
-        && state.term() - termBeforeCandidacy > MAX_LOST_ELECTIONS) {
-      counters.hit(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY);
+    boolean keepsLosing =
+        state.role() == RaftRole.CANDIDATE
+            && state.term() - termBeforeCandidacy > MAX_LOST_ELECTIONS;
+    if (guards.needed(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY, keepsLosing)) {
       node.toFollower(state.term());
     }
     if (state.role() != RaftRole.CANDIDATE) {

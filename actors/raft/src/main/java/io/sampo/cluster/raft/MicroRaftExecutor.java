@@ -19,29 +19,14 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
   private final RaftThread thread;
   private final MicroRaftTimeConverter timing;
   private final RandomGenerator random;
-  private final TaskRunner runner;
+  private final MicroRaftNodeRunner runner;
   private boolean beating;
 
-  /**
-   * Runs MicroRaft's tasks on behalf of the Raft group, which catches failures and publishes the
-   * Raft status after each task.
-   */
-  interface TaskRunner {
-    /** Runs the task, then checks the node for failure and publishes its status. */
-    void run(Runnable task);
-
-    /** Returns true if called from inside a running task. */
-    boolean within();
-
-    /** Returns true if this member must not start an election now. */
-    boolean delaysElections();
-
-    /** Returns true if this member is the only voter in a log that it knows to be incomplete. */
-    boolean isOutdatedSoleVoter();
-  }
-
   MicroRaftExecutor(
-      RaftThread thread, MicroRaftTimeConverter timing, RandomGenerator random, TaskRunner runner) {
+      RaftThread thread,
+      MicroRaftTimeConverter timing,
+      RandomGenerator random,
+      MicroRaftNodeRunner runner) {
     this.thread = thread;
     this.timing = timing;
     this.random = random;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.raft;
 
-import io.microraft.model.message.RaftMessage;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.PendingRaftRequests.PendingRequest;
 import io.sampo.runtime.Backoff;
@@ -15,8 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -46,19 +46,21 @@ public final class MicroRaftGroup implements RaftGroup {
   private final RaftSettings settings;
   private final RaftGroupDependencies environment;
   private final RaftThread thread;
-  private final Set<MicroRaftWorkaroundFlag> guards;
+  private final MicroRaftWorkarounds guards;
   private final RaftCodec codec;
-  private final RaftCounters counters = new RaftCounters();
   private final RaftStatusPublisher published;
   private final PendingRaftRequests requests = new PendingRaftRequests();
-  private final AtomicInteger waitingRequests = new AtomicInteger();
-  private final AtomicInteger waitingMessages = new AtomicInteger();
+  private final Semaphore requestSlots = new Semaphore(MAX_WAITING);
+  private final Semaphore messageSlots = new Semaphore(MAX_WAITING);
+  private final AtomicLong restarts = new AtomicLong();
+  private final AtomicLong invalidMessages = new AtomicLong();
   private volatile LogHistory history = LogHistory.UNKNOWN;
   private volatile boolean stopped;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // The remaining fields are confined to the Raft thread.
   private RaftStartMode start;
+  private @Nullable KeyValueStore disk;
   private @Nullable MicroRaftNodeRunner run;
   private final TreeMap<Long, List<PendingRequest<?>>> awaiting = new TreeMap<>();
   private int attempts;
@@ -73,10 +75,10 @@ public final class MicroRaftGroup implements RaftGroup {
     this.settings = settings;
     this.environment = environment;
     this.thread = environment.thread();
-    this.guards = guards;
+    this.guards = new MicroRaftWorkarounds(guards);
     this.codec = new RaftCodec(start.cluster(), start.self());
     this.published =
-        new RaftStatusPublisher(before(start, thread.nanoTime()), counters, environment.listener());
+        new RaftStatusPublisher(before(start, thread.nanoTime()), environment.listener());
   }
 
   private static RaftMemberStatus before(RaftStartMode start, long nowNanos) {
@@ -86,20 +88,8 @@ public final class MicroRaftGroup implements RaftGroup {
           case RaftStartMode.Joiner(var _, var _, var initial) -> Set.of(initial);
           case RaftStartMode.Restored _ -> Set.<MemberId>of();
         };
-    return new RaftMemberStatus(
-        start.self(),
-        RaftMemberStatus.Role.FOLLOWER,
-        0,
-        Optional.empty(),
-        known,
-        known,
-        0,
-        0,
-        0,
-        Map.of(),
-        Set.of(),
-        new RaftMemberStatus.Condition.Working(),
-        nowNanos);
+    return RaftMemberStatus.initial(
+        start.self(), known, new RaftMemberStatus.Condition.Working(), nowNanos);
   }
 
   /** Starts the group asynchronously; the store may not be open yet on return. */
@@ -125,14 +115,11 @@ public final class MicroRaftGroup implements RaftGroup {
     if (stopped) {
       return;
     }
-    KeyValueStore disk = null;
     try {
       disk = environment.disk().get();
-      run =
-          new MicroRaftNodeRunner(
-              start, settings, disk, environment, guards, counters, this::afterTask);
+      run = new MicroRaftNodeRunner(start, settings, disk, environment, guards, this::afterTask);
     } catch (RuntimeException | Error e) {
-      close(disk);
+      closeDisk();
       failed(e);
       return;
     }
@@ -142,7 +129,7 @@ public final class MicroRaftGroup implements RaftGroup {
     turn(MicroRaftNodeRunner::start);
   }
 
-  private static void close(@Nullable KeyValueStore disk) {
+  private void closeDisk() {
     try {
       if (disk != null) {
         disk.close();
@@ -150,6 +137,7 @@ public final class MicroRaftGroup implements RaftGroup {
     } catch (RuntimeException e) {
       LOG.warn("Cannot close the Raft store", e);
     }
+    disk = null;
   }
 
   private void turn(Consumer<MicroRaftNodeRunner> task) {
@@ -183,7 +171,7 @@ public final class MicroRaftGroup implements RaftGroup {
       of.runDeferredActions();
       end(of.view(new RaftMemberStatus.Condition.Stopped()));
     } else if (of.needsNewSnapshotInterval()) {
-      counters.hit(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS);
+      guards.hit(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS);
       of.runDeferredActions();
       leave();
       begin();
@@ -204,12 +192,13 @@ public final class MicroRaftGroup implements RaftGroup {
     if (left != null) {
       left.end();
     }
+    closeDisk();
     requests.failStarted();
   }
 
   private void failed(Throwable cause) {
     attempts++;
-    counters.restarts.increment();
+    restarts.incrementAndGet();
     var pause = RESTART_BACKOFF.after(attempts);
     var reason =
         "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
@@ -264,7 +253,7 @@ public final class MicroRaftGroup implements RaftGroup {
     if (!ready.isEmpty()) {
       var now = ready.values().stream().flatMap(List::stream).toList();
       ready.clear();
-      now.forEach(request -> requests.complete(request, null));
+      now.forEach(request -> request.complete(null));
     }
   }
 
@@ -283,9 +272,18 @@ public final class MicroRaftGroup implements RaftGroup {
     published.listen(listener);
   }
 
-  /** Returns the counters accumulated since the group started. */
-  public RaftStats stats() {
-    return counters.stats();
+  MicroRaftWorkarounds workarounds() {
+    return guards;
+  }
+
+  /** Returns how often the node has failed. */
+  long restarts() {
+    return restarts.get();
+  }
+
+  /** Returns the number of messages that were malformed, or for another cluster or member. */
+  long invalidMessages() {
+    return invalidMessages.get();
   }
 
   // --- requests
@@ -293,16 +291,22 @@ public final class MicroRaftGroup implements RaftGroup {
   /** Registers a request and queues it for the Raft thread. */
   private <T> CompletionStage<T> ask(RequestTask<T> task) {
     var request = requests.<T>ask();
-    if (waitingRequests.incrementAndGet() > MAX_WAITING) {
-      waitingRequests.decrementAndGet();
-      requests.fail(request, new ConsensusException(Kind.NOT_NOW, "too many operations wait"));
-    } else {
-      thread.execute(() -> {
-        waitingRequests.decrementAndGet();
-        put(request, task);
-      });
+    if (!offer(requestSlots, () -> put(request, task))) {
+      request.fail(Kind.NOT_NOW, "too many operations wait");
     }
     return request.response().minimalCompletionStage();
+  }
+
+  /** Queues a task for the Raft thread, or returns false if it gets no slot. */
+  private boolean offer(Semaphore slots, Runnable task) {
+    if (!slots.tryAcquire()) {
+      return false;
+    }
+    thread.execute(() -> {
+      slots.release();
+      task.run();
+    });
+    return true;
   }
 
   private interface RequestTask<T> {
@@ -311,7 +315,7 @@ public final class MicroRaftGroup implements RaftGroup {
 
   private <T> void put(PendingRequest<T> request, RequestTask<T> task) {
     if (run == null) {
-      requests.fail(request, new ConsensusException(Kind.NOT_NOW, "the member does not work now"));
+      request.fail(Kind.NOT_NOW, "the member does not work now");
     } else {
       turn(now -> task.put(now, request));
     }
@@ -321,63 +325,34 @@ public final class MicroRaftGroup implements RaftGroup {
    * Completes the request with the future's result. Completion is deferred until the Raft task that
    * produced the result has ended.
    */
-  private <T, R> void settle(
-      MicroRaftNodeRunner in,
-      CompletableFuture<T> future,
-      PendingRequest<R> request,
-      Function<T, @Nullable R> response) {
+  private <T> void settle(
+      MicroRaftNodeRunner in, CompletableFuture<T> future, PendingRequest<T> request) {
     // If the future has already failed, MicroRaft appended nothing, so the request had no effect.
     var atOnce = future.isDone();
     request.begun().set(!atOnce);
-    future.whenComplete((result, e) ->
-        in.afterwards(() -> {
-          if (e == null) {
-            requests.complete(request, response.apply(result));
-          } else {
-            requests.fail(request, PendingRaftRequests.failure(e, atOnce));
-          }
-        }));
-  }
-
-  private <T> CompletionStage<T> rejected(String reason) {
-    return CompletableFuture.failedStage(new ConsensusException(Kind.REFUSED, reason));
+    future.whenComplete((result, e) -> in.afterwards(() -> request.settle(result, e, atOnce)));
   }
 
   @Override
   public CompletionStage<Applied> propose(byte[] operation) {
     if (operation.length > MAX_OPERATION_BYTES) {
-      return rejected("an operation of %d bytes is too large".formatted(operation.length));
+      var reason = "an operation of %d bytes is too large".formatted(operation.length);
+      return CompletableFuture.failedStage(new ConsensusException(Kind.REFUSED, reason));
     }
     var own = operation.clone();
-    return ask((run, request) -> settle(run, run.replicate(own), request, applied -> applied));
+    return ask((run, request) -> settle(run, run.replicate(own), request));
   }
 
   @Override
   public CompletionStage<Long> confirmLeadership(Duration limit) {
     return this.<Long>ask((run, request) -> {
       request.begun().set(true);
-      limit(request, limit, "no majority answered");
-      run.confirmLeadership()
-          .whenComplete((index, e) -> run.afterwards(() -> confirmed(request, index, e)));
-    });
-  }
-
-  private void confirmed(
-      PendingRequest<Long> request, @Nullable Long index, @Nullable Throwable e) {
-    if (e == null) {
-      requests.complete(request, index);
-    } else {
+      thread.schedule(
+          () -> request.fail(Kind.UNKNOWN, "no majority answered in " + limit), limit.toNanos());
       // A leadership check has no side effects, so its failure never has an unknown outcome.
-      requests.fail(request, PendingRaftRequests.failure(e, true));
-    }
-  }
-
-  private void limit(PendingRequest<?> request, Duration limit, String otherwise) {
-    thread.schedule(
-        () ->
-            requests.fail(
-                request, new ConsensusException(Kind.UNKNOWN, otherwise + " in " + limit)),
-        limit.toNanos());
+      run.confirmLeadership()
+          .whenComplete((index, e) -> run.afterwards(() -> request.settle(index, e, true)));
+    });
   }
 
   @Override
@@ -385,7 +360,7 @@ public final class MicroRaftGroup implements RaftGroup {
     var request = requests.<Void>ask();
     thread.execute(() -> {
       if (published.view().applied() >= index) {
-        requests.complete(request, null);
+        request.complete(null);
       } else {
         awaiting.computeIfAbsent(index, _ -> new ArrayList<>()).add(request);
         thread.schedule(() -> timeOut(index, request, limit), limit.toNanos());
@@ -401,26 +376,27 @@ public final class MicroRaftGroup implements RaftGroup {
           waiting.remove(request);
           return waiting.isEmpty() ? null : waiting;
         });
-    requests.fail(
-        request,
-        new ConsensusException(
-            Kind.UNKNOWN, "entry %d is not applied after %s".formatted(index, limit)));
+    request.fail(Kind.UNKNOWN, "entry %d is not applied after %s".formatted(index, limit));
   }
 
   @Override
   public CompletionStage<Void> change(MembershipChange change) {
-    return this.<Void>ask((run, request) -> settle(run, run.change(change), request, _ -> null));
+    return askWithoutResult(run -> run.changes().make(change));
   }
 
   @Override
   public CompletionStage<Void> transferLeadership(MemberId to) {
-    return this.<Void>ask(
-        (run, request) -> settle(run, run.transferLeadership(to), request, _ -> null));
+    return askWithoutResult(run -> run.changes().transferLeadership(to));
   }
 
   @Override
   public CompletionStage<Void> snapshot() {
-    return this.<Void>ask((run, request) -> settle(run, run.snapshot(), request, _ -> null));
+    return askWithoutResult(MicroRaftNodeRunner::snapshot);
+  }
+
+  private CompletionStage<Void> askWithoutResult(
+      Function<MicroRaftNodeRunner, CompletableFuture<?>> operation) {
+    return ask((run, request) -> settle(run, operation.apply(run).thenRun(() -> {}), request));
   }
 
   // --- messages and shutdown
@@ -428,24 +404,14 @@ public final class MicroRaftGroup implements RaftGroup {
   @Override
   public void receive(byte[] message) {
     switch (codec.decode(message)) {
-      case RaftCodec.Incoming.Foreign _ -> counters.foreign.increment();
+      case RaftCodec.Incoming.Foreign _ -> invalidMessages.incrementAndGet();
       case RaftCodec.Incoming.Damaged(var reason) -> {
         LOG.debug("Dropping a malformed Raft message: {}", reason);
-        counters.undecodable.increment();
+        invalidMessages.incrementAndGet();
       }
-      case RaftCodec.Incoming.Message(var decoded, var ofSender) -> enqueue(decoded, ofSender);
+      case RaftCodec.Incoming.Message(var decoded, var ofSender) ->
+          offer(messageSlots, () -> turn(now -> now.handle(decoded, ofSender)));
     }
-  }
-
-  private void enqueue(RaftMessage message, @Nullable LogHistory ofSender) {
-    if (waitingMessages.incrementAndGet() > MAX_WAITING) {
-      waitingMessages.decrementAndGet();
-      return;
-    }
-    thread.execute(() -> {
-      waitingMessages.decrementAndGet();
-      turn(now -> now.handle(message, ofSender));
-    });
   }
 
   @Override

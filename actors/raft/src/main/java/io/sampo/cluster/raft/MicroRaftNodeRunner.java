@@ -25,25 +25,22 @@ import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.transport.Transport;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.storage.keyvalue.KeyValueStore;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One MicroRaft node instance, from opening the store until its first failure or shutdown. The node
  * is abandoned rather than terminated: its pending tasks are dropped, as in a crash. Confined to
  * the Raft thread; the owner inspects the node after each task.
  */
-final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(MicroRaftNodeRunner.class);
+final class MicroRaftNodeRunner {
 
   /**
    * Limit on uncommitted entries, each up to 128 KiB. MicroRaft's own limit is set higher, to leave
@@ -63,16 +60,14 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
 
   private final Consumer<MicroRaftNodeRunner> afterTask;
   private final RaftThread thread;
-  private final KeyValueStore disk;
-  private final Set<MicroRaftWorkaroundFlag> guards;
-  private final RaftCounters counters;
+  private final MicroRaftWorkarounds guards;
   private final HistoryTracker history;
   private final StateMachineAdapter bridge;
   private final RaftNodeImpl node;
   private final RaftState state;
   private final InboundRaftMessageFilter ingress;
-  private final MicroRaftMemberId self;
-  private final MicroRaftClock clock;
+  private final MemberId self;
+  private final Clock clock;
   private final ResponsiveFollowerTracker steady;
   private final FollowerProgress followers;
   private final MicroRaftElectionBugWorkarounds elections;
@@ -94,18 +89,14 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
       RaftSettings settings,
       KeyValueStore disk,
       RaftGroupDependencies environment,
-      Set<MicroRaftWorkaroundFlag> guards,
-      RaftCounters counters,
+      MicroRaftWorkarounds guards,
       Consumer<MicroRaftNodeRunner> afterTask) {
     this.afterTask = afterTask;
     this.thread = environment.thread();
-    this.disk = disk;
     this.guards = guards;
-    this.counters = counters;
     RaftStoreInitializer.prepare(disk, start);
     var store =
-        new MicroRaftStore(
-            disk, guards, counters, environment.listener(), thread::nanoTime, this::fail);
+        new MicroRaftStore(disk, guards, environment.listener(), thread::nanoTime, this::fail);
     var restored = store.load();
     var timing = settings.timing();
     var snapshot = restored.getSnapshotEntry();
@@ -114,17 +105,17 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
             ? RaftSettings.MAX_COMPACT_ENTRIES
             : RaftSnapshotIntervalPolicy.forSize(sizeOf(snapshot), settings.compactEntries());
     this.interval =
-        guards.contains(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
+        guards.isEnabled(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
             ? RaftSnapshotIntervalPolicy.after(snapshot == null ? 0 : snapshot.getIndex(), wanted)
             : wanted;
-    this.clock = new MicroRaftClock(thread, timing);
+    this.clock = timing.startClock(thread);
     this.steady = new ResponsiveFollowerTracker(timing.heartbeats());
     this.history = new HistoryTracker(disk, this::raftState, environment.tenureIds());
     this.bridge =
         new StateMachineAdapter(
             history.open(environment.state()),
             history,
-            guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP),
+            guards.isEnabled(MicroRaftWorkaroundFlag.FAIL_STOP),
             this::fail);
     this.node =
         (RaftNodeImpl)
@@ -146,14 +137,14 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
                 .setRaftNodeReportListener(this::onReport)
                 .build();
     this.state = node.state();
-    this.ingress = new InboundRaftMessageFilter(node, history, guards, counters);
-    this.self = new MicroRaftMemberId(start.self());
+    this.ingress = new InboundRaftMessageFilter(node, history, guards);
+    this.self = start.self();
     this.followers = new FollowerProgress(node, clock);
-    this.elections = new MicroRaftElectionBugWorkarounds(node, followers, guards, counters);
+    this.elections = new MicroRaftElectionBugWorkarounds(node, followers, guards);
     this.backoff =
         new ElectionBackoff(
             settings.leaderTimeout(), environment.random(), state.term(), thread.nanoTime());
-    this.changes = new MembershipChanger(node, self, followers, guards, counters);
+    this.changes = new MembershipChanger(node, followers, guards);
   }
 
   private RaftState raftState() {
@@ -206,8 +197,8 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
 
   // --- tasks
 
-  @Override
-  public void run(Runnable task) {
+  /** Runs a task of MicroRaft, and then lets the owner check the node and publish its status. */
+  void run(Runnable task) {
     if (over) {
       return;
     }
@@ -224,7 +215,6 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   private int electionTurn() {
-    var self = MicroRaftMemberId.member(state.localEndpoint());
     var others = state.remoteVotingMembers();
     long lower =
         others.stream()
@@ -233,25 +223,20 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     return (int) ((lower + state.term()) % (others.size() + 1));
   }
 
-  @Override
-  public boolean delaysElections() {
-    boolean delays =
-        guards.contains(MicroRaftWorkaroundFlag.HASTY_ELECTIONS)
-            && state.leader() == null
-            && backoff.isHolding(thread.nanoTime());
-    if (delays) {
-      counters.hit(MicroRaftWorkaroundFlag.HASTY_ELECTIONS);
-    }
-    return delays;
+  /** Returns true if this member must not start an election now. */
+  boolean delaysElections() {
+    return guards.needed(
+        MicroRaftWorkaroundFlag.HASTY_ELECTIONS,
+        state.leader() == null && backoff.isHolding(thread.nanoTime()));
   }
 
-  @Override
-  public boolean isOutdatedSoleVoter() {
+  /** Returns true if this member is the only voter in a log that it knows to be incomplete. */
+  boolean isOutdatedSoleVoter() {
     return ingress.isOutdatedSoleVoter();
   }
 
-  @Override
-  public boolean within() {
+  /** Returns true if called from inside a running task. */
+  boolean within() {
     return within;
   }
 
@@ -268,8 +253,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   private void fail(RuntimeException cause) {
-    if (failure == null && guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP)) {
-      counters.hit(MicroRaftWorkaroundFlag.FAIL_STOP);
+    if (guards.needed(MicroRaftWorkaroundFlag.FAIL_STOP, failure == null)) {
       failure = cause;
     }
   }
@@ -293,7 +277,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
    */
   boolean needsNewSnapshotInterval() {
     return RaftSnapshotIntervalPolicy.isOutgrown(interval, bridge.snapshotBytes())
-        || (guards.contains(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
+        || (guards.isEnabled(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
             && !RaftSnapshotIntervalPolicy.leavesNoGap(interval, state.log().snapshotIndex()));
   }
 
@@ -302,14 +286,9 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     return node.getStatus() == RaftNodeStatus.TERMINATED;
   }
 
-  /** Drops all further tasks and closes the store. */
+  /** Drops all further tasks. */
   void end() {
     over = true;
-    try {
-      disk.close();
-    } catch (RuntimeException e) {
-      LOG.warn("Cannot close the Raft store", e);
-    }
   }
 
   // --- operations, each run as one task
@@ -357,12 +336,8 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     return future.thenApply(Ordered::getCommitIndex);
   }
 
-  CompletableFuture<?> change(MembershipChange change) {
-    return changes.make(change);
-  }
-
-  CompletableFuture<?> transferLeadership(MemberId to) {
-    return changes.transferLeadership(to);
+  MembershipChanger changes() {
+    return changes;
   }
 
   /**
@@ -370,7 +345,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
    * snapshot or of the next automatic snapshot.
    */
   CompletableFuture<?> snapshot() {
-    return guards.contains(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
+    return guards.isEnabled(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
             && !RaftSnapshotIntervalPolicy.allows(
                 interval, state.log().snapshotIndex(), state.lastApplied())
         ? CompletableFuture.completedFuture(state.lastApplied())
@@ -391,7 +366,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
       voters = ids(effective.getVotingMembers());
     }
     return new RaftMemberStatus(
-        self.member(),
+        self,
         role(),
         state.term(),
         Optional.ofNullable(state.leader()).map(MicroRaftMemberId::member),
@@ -420,8 +395,6 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   private static Set<MemberId> ids(Collection<RaftEndpoint> endpoints) {
-    var ids = new LinkedHashSet<MemberId>();
-    endpoints.forEach(endpoint -> ids.add(MicroRaftMemberId.member(endpoint)));
-    return Set.copyOf(ids);
+    return Set.copyOf(endpoints.stream().map(MicroRaftMemberId::member).toList());
   }
 }

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -34,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MicroRaftStore implements RaftStore {
   private final KeyValueStore store;
-  private final Set<MicroRaftWorkaroundFlag> guards;
-  private final RaftCounters counters;
+  private final MicroRaftWorkarounds guards;
   private final RaftListener listener;
   private final LongSupplier nanoTime;
   private final Consumer<RuntimeException> failed;
@@ -78,14 +76,12 @@ final class MicroRaftStore implements RaftStore {
 
   MicroRaftStore(
       KeyValueStore store,
-      Set<MicroRaftWorkaroundFlag> guards,
-      RaftCounters counters,
+      MicroRaftWorkarounds guards,
       RaftListener listener,
       LongSupplier nanoTime,
       Consumer<RuntimeException> failed) {
     this.store = store;
     this.guards = guards;
-    this.counters = counters;
     this.listener = listener;
     this.nanoTime = nanoTime;
     this.failed = failed;
@@ -98,11 +94,11 @@ final class MicroRaftStore implements RaftStore {
    */
   RestoredRaftState load() {
     var start = RaftStoreInitializer.storedMember(store).orElseThrow();
-    voting = stored(RaftStoreKeys.voting());
+    voting = stored(RaftStoreKeys.VOTING);
     var firstMembers =
-        RaftEntryAndSnapshotCodec.view(RaftStoreCodec.reader(stored(RaftStoreKeys.firstMembers())));
+        RaftEntryAndSnapshotCodec.view(RaftStoreCodec.reader(stored(RaftStoreKeys.FIRST_MEMBERS)));
     store.scan(
-        RaftStoreKeys.chunks(),
+        RaftStoreKeys.CHUNKS,
         (_, value) -> add(RaftEntryAndSnapshotCodec.chunk(RaftStoreCodec.reader(value))));
     dropAllButNewestSnapshot();
     var snapshot = snapshots.isEmpty() ? null : snapshots.lastEntry().getValue().entry();
@@ -155,13 +151,8 @@ final class MicroRaftStore implements RaftStore {
     }
     var before = firstMembers.getVotingMembers().contains(self);
     var votes = snapshot.getGroupMembersView().getVotingMembers().contains(self);
-    if (votes == noted
-        || !(votes || before)
-        || !guards.contains(MicroRaftWorkaroundFlag.VOTER_BY_SNAPSHOT)) {
-      return noted;
-    }
-    counters.hit(MicroRaftWorkaroundFlag.VOTER_BY_SNAPSHOT);
-    return votes;
+    boolean isOutdated = votes != noted && (votes || before);
+    return guards.needed(MicroRaftWorkaroundFlag.VOTER_BY_SNAPSHOT, isOutdated) ? votes : noted;
   }
 
   private void add(SnapshotChunk chunk) {
@@ -177,15 +168,14 @@ final class MicroRaftStore implements RaftStore {
    */
   private void dropAllButNewestSnapshot() {
     var newest = newestComplete();
-    var left = new KeyValueBatch();
-    snapshots.forEach((index, parts) -> {
-      if (newest == null || index != newest.longValue()) {
-        parts.chunks.keySet().forEach(number -> left.delete(RaftStoreKeys.chunk(index, number)));
+    for (var index : List.copyOf(snapshots.keySet())) {
+      if (!index.equals(newest)) {
+        drop(index);
       }
-    });
-    snapshots.keySet().removeIf(index -> newest == null || index != newest.longValue());
-    if (!left.isEmpty()) {
-      store.write(left, false);
+    }
+    if (!collected.isEmpty()) {
+      store.write(collected, false);
+      collected = new KeyValueBatch();
     }
   }
 
@@ -201,7 +191,7 @@ final class MicroRaftStore implements RaftStore {
   private List<LogEntry> entries(long snapshotIndex) {
     var entries = new ArrayList<LogEntry>();
     store.scan(
-        RaftStoreKeys.entries(),
+        RaftStoreKeys.ENTRIES,
         (_, value) -> entries.add(RaftEntryAndSnapshotCodec.entry(RaftStoreCodec.reader(value))));
     first = entries.isEmpty() ? snapshotIndex + 1 : entries.getFirst().getIndex();
     last = first - 1;
@@ -232,7 +222,7 @@ final class MicroRaftStore implements RaftStore {
     var value = RaftStoreCodec.voting(state.isVoting());
     if (!Arrays.equals(value, voting)) {
       voting = value;
-      collected.put(RaftStoreKeys.voting(), value);
+      collected.put(RaftStoreKeys.VOTING, value);
       flush();
     }
   }
@@ -249,7 +239,7 @@ final class MicroRaftStore implements RaftStore {
   @Override
   public void persistAndFlushTerm(RaftTermPersistentState state) throws IOException {
     check();
-    collected.put(RaftStoreKeys.term(), RaftStoreCodec.term(state.getTerm(), state.getVotedFor()));
+    collected.put(RaftStoreKeys.TERM, RaftStoreCodec.term(state.getTerm(), state.getVotedFor()));
     flush();
   }
 
@@ -328,9 +318,8 @@ final class MicroRaftStore implements RaftStore {
     try {
       store.write(collected, true);
       collected = new KeyValueBatch();
-      counters.flushes.increment();
     } catch (RuntimeException e) {
-      if (guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP)) {
+      if (guards.isEnabled(MicroRaftWorkaroundFlag.FAIL_STOP)) {
         failure = e;
       }
       failed.accept(e);

@@ -1,6 +1,10 @@
 package io.sampo.cluster.raft;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 
 /**
  * Converts between real time and MicroRaft's clock. MicroRaft configures heartbeats in whole
@@ -25,10 +29,21 @@ record MicroRaftTimeConverter(int heartbeats, long heartbeatNanos) {
 
   private static final long MAX_ELECTION_MILLIS = 300;
 
+  /** The clock's initial value. MicroRaft expects timestamp 0 to be far in the past. */
+  private static final long FIRST_MILLIS = 1_000_000_000_000L;
+
   static MicroRaftTimeConverter of(Duration silenceLimit) {
     var limit = silenceLimit.toNanos();
     var heartbeats = (int) Math.max(MIN_HEARTBEATS, Math.ceilDiv(limit, MAX_HEARTBEAT_NANOS));
     return new MicroRaftTimeConverter(heartbeats, limit / heartbeats);
+  }
+
+  /** Returns a monotonic clock for MicroRaft, which advances by one second per heartbeat. */
+  Clock startClock(RaftThread thread) {
+    long beginNanos = thread.nanoTime();
+    InstantSource scaled =
+        () -> Instant.ofEpochMilli(FIRST_MILLIS + libraryMillis(thread.nanoTime() - beginNanos));
+    return scaled.withZone(ZoneOffset.UTC);
   }
 
   /** Converts a duration on MicroRaft's clock to real time. */

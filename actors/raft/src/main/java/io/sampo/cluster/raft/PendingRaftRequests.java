@@ -5,61 +5,59 @@ import io.microraft.exception.MismatchingRaftGroupMembersCommitIndexException;
 import io.microraft.exception.NotLeaderException;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.runtime.Futures;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the group's pending requests so that a restart or shutdown can fail them. Thread-safe. */
 final class PendingRaftRequests {
-  private final Set<PendingRequest<?>> open = new ConcurrentSkipListSet<>();
-  private final AtomicLong submitted = new AtomicLong();
+  private static final String STOPPED = "the member has stopped";
+
+  /** In the order of submission, so that a simulation fails them in the same order in each run. */
+  private final Set<PendingRequest<?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
   private volatile boolean closed;
 
-  /**
-   * A pending Raft request, numbered in submission order. {@code begun} is true once MicroRaft has
-   * accepted the request, which may then take effect.
-   */
-  record PendingRequest<T>(long number, CompletableFuture<T> response, AtomicBoolean begun)
-      implements Comparable<PendingRequest<?>> {
-    @Override
-    public int compareTo(PendingRequest<?> other) {
-      return Long.compare(number, other.number);
+  /** {@code begun} is true once MicroRaft has accepted the request, which may then take effect. */
+  record PendingRequest<T>(CompletableFuture<T> response, AtomicBoolean begun) {
+    void complete(@Nullable T result) {
+      response.complete(result);
+    }
+
+    void fail(Kind kind, String reason) {
+      response.completeExceptionally(new ConsensusException(kind, reason));
+    }
+
+    /** Takes over MicroRaft's outcome. {@code atOnce} is true if a failure has had no effect. */
+    void settle(@Nullable T result, @Nullable Throwable error, boolean atOnce) {
+      var cause = error == null ? null : Futures.cause(error);
+      if (cause == null || cause instanceof ConsensusException) {
+        Futures.complete(response, result, cause);
+      } else {
+        fail(atOnce ? kindOfRejection(cause) : Kind.UNKNOWN, text(cause));
+      }
     }
   }
 
   <T> PendingRequest<T> ask() {
-    var request =
-        new PendingRequest<T>(
-            submitted.incrementAndGet(), new CompletableFuture<>(), new AtomicBoolean());
+    var request = new PendingRequest<T>(new CompletableFuture<>(), new AtomicBoolean());
     open.add(request);
+    request.response.whenComplete((_, _) -> open.remove(request));
     if (closed) {
-      fail(request, stopped());
+      request.fail(Kind.NOT_NOW, STOPPED);
     }
     return request;
   }
 
-  private static ConsensusException stopped() {
-    return new ConsensusException(Kind.NOT_NOW, "the member has stopped");
-  }
-
-  <T> void complete(PendingRequest<T> request, @Nullable T response) {
-    open.remove(request);
-    request.response.complete(response);
-  }
-
-  void fail(PendingRequest<?> request, ConsensusException failure) {
-    open.remove(request);
-    request.response.completeExceptionally(failure);
-  }
-
   /** Fails all requests in flight with an unknown outcome. */
   void failStarted() {
-    for (var request : open) {
+    for (var request : List.copyOf(open)) {
       if (request.begun.get()) {
-        fail(request, new ConsensusException(Kind.UNKNOWN, "the member stopped meanwhile"));
+        request.fail(Kind.UNKNOWN, "the member stopped meanwhile");
       }
     }
   }
@@ -67,22 +65,7 @@ final class PendingRaftRequests {
   /** Fails all pending requests and all later ones. */
   void close() {
     closed = true;
-    for (var request : open) {
-      fail(request, stopped());
-    }
-  }
-
-  /**
-   * Converts a MicroRaft error to a ConsensusException. {@code atOnce} is true if the operation is
-   * known to have had no effect.
-   */
-  static ConsensusException failure(Throwable e, boolean atOnce) {
-    var cause = Futures.cause(e);
-    if (cause instanceof ConsensusException known) {
-      return known;
-    }
-    var kind = atOnce ? kindOfRejection(cause) : Kind.UNKNOWN;
-    return new ConsensusException(kind, text(cause));
+    List.copyOf(open).forEach(request -> request.fail(Kind.NOT_NOW, STOPPED));
   }
 
   private static Kind kindOfRejection(Throwable cause) {

@@ -40,9 +40,10 @@ final class RaftEntryAndSnapshotCodec {
 
   private RaftEntryAndSnapshotCodec() {}
 
-  static void write(ByteWriter out, LogEntry entry) {
+  static ByteWriter write(ByteWriter out, LogEntry entry) {
     out.int64(entry.getIndex()).int32(entry.getTerm());
     operation(out, entry.getOperation());
+    return out;
   }
 
   static LogEntry entry(ByteReader in) {
@@ -102,17 +103,17 @@ final class RaftEntryAndSnapshotCodec {
     };
   }
 
-  static void write(ByteWriter out, Collection<RaftEndpoint> members) {
-    out.list(members, member -> out.int64(MicroRaftMemberId.number(member)));
+  static ByteWriter write(ByteWriter out, Collection<RaftEndpoint> members) {
+    return out.list(members, member -> out.int64(MicroRaftMemberId.number(member)));
   }
 
   static List<RaftEndpoint> members(ByteReader in) {
     return in.list(Long.BYTES, () -> MicroRaftMemberId.of(in.int64()));
   }
 
-  static void write(ByteWriter out, RaftGroupMembersView view) {
+  static ByteWriter write(ByteWriter out, RaftGroupMembersView view) {
     write(out.int64(view.getLogIndex()), view.getMembers());
-    write(out, view.getVotingMembers());
+    return write(out, view.getVotingMembers());
   }
 
   static RaftGroupMembersView view(ByteReader in) {
@@ -124,13 +125,12 @@ final class RaftEntryAndSnapshotCodec {
         .build();
   }
 
-  static void write(ByteWriter out, SnapshotChunk chunk) {
+  static ByteWriter write(ByteWriter out, SnapshotChunk chunk) {
     out.int64(chunk.getIndex())
         .int32(chunk.getTerm())
         .int32(chunk.getSnapshotChunkIndex())
         .int32(chunk.getSnapshotChunkCount());
-    write(out, chunk.getGroupMembersView());
-    out.block((byte[]) chunk.getOperation());
+    return write(out, chunk.getGroupMembersView()).block((byte[]) chunk.getOperation());
   }
 
   static SnapshotChunk chunk(ByteReader in) {

@@ -60,6 +60,25 @@ public record RaftMemberStatus(
     record Failed(String reason, boolean isDiskFull) implements Condition {}
   }
 
+  /** Returns the status of a member that has not read its log. */
+  public static RaftMemberStatus initial(
+      MemberId self, Set<MemberId> voters, Condition condition, long nowNanos) {
+    return new RaftMemberStatus(
+        self,
+        Role.FOLLOWER,
+        0,
+        Optional.empty(),
+        voters,
+        voters,
+        0,
+        0,
+        0,
+        Map.of(),
+        Set.of(),
+        condition,
+        nowNanos);
+  }
+
   public boolean leads() {
     return role == Role.LEADER && condition instanceof Condition.Working;
   }

@@ -10,7 +10,6 @@ import org.slf4j.LoggerFactory;
 final class RaftStatusPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(RaftStatusPublisher.class);
 
-  private final RaftCounters counters;
   private final RaftListener events;
   private final List<Consumer<RaftMemberStatus>> listeners = new CopyOnWriteArrayList<>();
   private volatile RaftMemberStatus view;
@@ -18,9 +17,8 @@ final class RaftStatusPublisher {
   /** The latest term for which this member has seen a leader. */
   private int lastTermWithLeader;
 
-  RaftStatusPublisher(RaftMemberStatus first, RaftCounters counters, RaftListener events) {
+  RaftStatusPublisher(RaftMemberStatus first, RaftListener events) {
     this.view = first;
-    this.counters = counters;
     this.events = events;
   }
 
@@ -72,7 +70,6 @@ final class RaftStatusPublisher {
     if (next.term() > before.term()
         && (next.role() == RaftMemberStatus.Role.CANDIDATE
             || next.role() == RaftMemberStatus.Role.LEADER)) {
-      counters.elections.increment();
       events.electionStarted();
     }
   }

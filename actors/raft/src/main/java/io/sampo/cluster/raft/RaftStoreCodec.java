@@ -44,9 +44,7 @@ final class RaftStoreCodec {
   }
 
   static byte[] view(RaftGroupMembersView view) {
-    var out = writer();
-    RaftEntryAndSnapshotCodec.write(out, view);
-    return out.toBytes();
+    return RaftEntryAndSnapshotCodec.write(writer(), view).toBytes();
   }
 
   /** Returns the initial membership, at log index 0. */
@@ -69,7 +67,7 @@ final class RaftStoreCodec {
 
   /** Reads the stored term and vote. The term is 0 for a learner that no leader has contacted. */
   static RaftTermPersistentState term(KeyValueStore store) {
-    var value = store.get(RaftStoreKeys.term());
+    var value = store.get(RaftStoreKeys.TERM);
     var term = MODELS.createRaftTermPersistentStateBuilder();
     if (value == null) {
       return term.setTerm(0).build();
@@ -85,14 +83,10 @@ final class RaftStoreCodec {
   }
 
   static byte[] entry(LogEntry entry) {
-    var out = writer();
-    RaftEntryAndSnapshotCodec.write(out, entry);
-    return out.toBytes();
+    return RaftEntryAndSnapshotCodec.write(writer(), entry).toBytes();
   }
 
   static byte[] chunk(SnapshotChunk chunk) {
-    var out = writer();
-    RaftEntryAndSnapshotCodec.write(out, chunk);
-    return out.toBytes();
+    return RaftEntryAndSnapshotCodec.write(writer(), chunk).toBytes();
   }
 }

@@ -19,14 +19,14 @@ public final class RaftStoreInitializer {
 
   /** Returns the member id and cluster id persisted in the store, if any. */
   public static Optional<RaftStartMode.Restored> storedMember(KeyValueStore store) {
-    return Optional.ofNullable(store.get(RaftStoreKeys.identity()))
+    return Optional.ofNullable(store.get(RaftStoreKeys.IDENTITY))
         .map(RaftStoreCodec::reader)
         .map(in -> new RaftStartMode.Restored(new MemberId(in.int64()), in.uuid()));
   }
 
   /** Returns the history of the entries that the state machine has applied, up to its index. */
   public static LogHistory storedHistory(KeyValueStore store, long appliedIndex) {
-    return Optional.ofNullable(store.get(RaftStoreKeys.history()))
+    return Optional.ofNullable(store.get(RaftStoreKeys.HISTORY))
         .map(RaftStoreCodec::reader)
         .map(LogHistory::readFrom)
         .orElse(LogHistory.UNKNOWN)
@@ -42,7 +42,7 @@ public final class RaftStoreInitializer {
 
   private static KeyValueBatch removal(KeyValueStore store) {
     var changes = new KeyValueBatch();
-    store.scan(RaftStoreKeys.all(), (key, _) -> changes.delete(key));
+    store.scan(RaftStoreKeys.ALL, (key, _) -> changes.delete(key));
     return changes;
   }
 
@@ -62,7 +62,7 @@ public final class RaftStoreInitializer {
     var only = List.<io.microraft.RaftEndpoint>of(new MicroRaftMemberId(self));
     var changes = removal(store);
     begin(changes, new RaftStartMode.Bootstrap(self, cluster));
-    changes.put(RaftStoreKeys.term(), RaftStoreCodec.term(term, null));
+    changes.put(RaftStoreKeys.TERM, RaftStoreCodec.term(term, null));
     var parts = StateMachineAdapter.chunks(index, state, LogHistory.UNKNOWN);
     for (var number = 0; number < parts.size(); number++) {
       var chunk =
@@ -104,10 +104,10 @@ public final class RaftStoreInitializer {
         };
     var members = List.<io.microraft.RaftEndpoint>of(new MicroRaftMemberId(first));
     changes
-        .put(RaftStoreKeys.identity(), RaftStoreCodec.identity(start.self(), start.cluster()))
-        .put(RaftStoreKeys.voting(), RaftStoreCodec.voting(first.equals(start.self())))
+        .put(RaftStoreKeys.IDENTITY, RaftStoreCodec.identity(start.self(), start.cluster()))
+        .put(RaftStoreKeys.VOTING, RaftStoreCodec.voting(first.equals(start.self())))
         .put(
-            RaftStoreKeys.firstMembers(),
+            RaftStoreKeys.FIRST_MEMBERS,
             RaftStoreCodec.view(RaftStoreCodec.view(members, members)));
   }
 }

@@ -1,64 +1,31 @@
 package io.sampo.cluster.raft;
 
-import java.nio.ByteBuffer;
+import io.sampo.runtime.ByteWriter;
 
-/**
- * Key layout of the Raft store. Each key is 'r' followed by: 'c' (identity), 'e' (voting flag), 'm'
- * (initial members), 't' (term and vote), 'h' (applied history), 'l' + index (log entry) or 's' +
- * index + number (snapshot chunk). Values start with a version.
- */
+/** The keys of the Raft store, and their prefixes. Each value starts with a version. */
 final class RaftStoreKeys {
-  static final byte PREFIX = 'r';
+  static final byte[] ALL = {'r'};
+  static final byte[] IDENTITY = {'r', 'c'};
+  static final byte[] VOTING = {'r', 'e'};
+  static final byte[] FIRST_MEMBERS = {'r', 'm'};
 
-  private static final byte ENTRY = 'l';
-  private static final byte CHUNK = 's';
-  private static final int INDEX_AT = 2;
-  private static final int NUMBER_AT = INDEX_AT + Long.BYTES;
+  /** The term and the vote in it. */
+  static final byte[] TERM = {'r', 't'};
+
+  /** The history of the applied entries. */
+  static final byte[] HISTORY = {'r', 'h'};
+
+  static final byte[] ENTRIES = {'r', 'l'};
+  static final byte[] CHUNKS = {'r', 's'};
 
   private RaftStoreKeys() {}
 
-  static byte[] all() {
-    return new byte[] {PREFIX};
-  }
-
-  static byte[] identity() {
-    return new byte[] {PREFIX, 'c'};
-  }
-
-  static byte[] voting() {
-    return new byte[] {PREFIX, 'e'};
-  }
-
-  static byte[] firstMembers() {
-    return new byte[] {PREFIX, 'm'};
-  }
-
-  static byte[] term() {
-    return new byte[] {PREFIX, 't'};
-  }
-
-  static byte[] history() {
-    return new byte[] {PREFIX, 'h'};
-  }
-
-  static byte[] entries() {
-    return new byte[] {PREFIX, ENTRY};
-  }
-
   static byte[] entry(long index) {
-    return ByteBuffer.allocate(NUMBER_AT).put(PREFIX).put(ENTRY).putLong(index).array();
+    return new ByteWriter().raw(ENTRIES).int64(index).toBytes();
   }
 
-  static byte[] chunks() {
-    return new byte[] {PREFIX, CHUNK};
-  }
-
+  /** Returns the key of one chunk of the snapshot at a log index. */
   static byte[] chunk(long index, int number) {
-    return ByteBuffer.allocate(NUMBER_AT + Integer.BYTES)
-        .put(PREFIX)
-        .put(CHUNK)
-        .putLong(index)
-        .putInt(number)
-        .array();
+    return new ByteWriter().raw(CHUNKS).int64(index).int32(number).toBytes();
   }
 }

@@ -144,12 +144,8 @@ class MicroRaftGroupTest {
       propose(group, "set " + n);
     }
 
-    assertThat(instruments.times("sampo_raft_append_seconds"))
-        .isEqualTo(group.stats().flushes())
-        .isGreaterThanOrEqualTo(5);
-    assertThat(instruments.counted("sampo_raft_elections_total"))
-        .isEqualTo(group.stats().elections())
-        .isEqualTo(1);
+    assertThat(instruments.times("sampo_raft_append_seconds")).isGreaterThanOrEqualTo(5);
+    assertThat(instruments.counted("sampo_raft_elections_total")).isEqualTo(1);
     assertThat(instruments.counted("sampo_raft_leader_changes_total")).isEqualTo(1);
   }
 
@@ -283,8 +279,7 @@ class MicroRaftGroupTest {
     propose(group, "a");
 
     assertThat(group.view().term()).isLessThan(7);
-    assertThat(group.stats().undecodable()).isPositive();
-    assertThat(group.stats().foreign() + group.stats().undecodable()).isEqualTo(1002);
+    assertThat(group.invalidMessages()).isEqualTo(1002);
   }
 
   @Test
@@ -324,7 +319,7 @@ class MicroRaftGroupTest {
         .extracting(RecordingStateMachine.Entry::operation)
         .startsWith("a")
         .endsWith("c");
-    assertThat(group.stats().restarts()).isEqualTo(1);
+    assertThat(group.restarts()).isEqualTo(1);
   }
 
   @Test

@@ -35,8 +35,7 @@ class MicroRaftStoreTest {
     var fresh =
         new MicroRaftStore(
             opened,
-            MicroRaftWorkaroundFlag.ALL,
-            new RaftCounters(),
+            new MicroRaftWorkarounds(MicroRaftWorkaroundFlag.ALL),
             RaftListener.NONE,
             System::nanoTime,
             failures::add);
@@ -175,7 +174,7 @@ class MicroRaftStoreTest {
     assertThat(indexes(state)).containsExactly(8L, 9L, 10L);
     var keys = new ArrayList<byte[]>();
     disk.crash(new Random(1));
-    disk.open().scan(RaftStoreKeys.chunks(), (key, _) -> keys.add(key));
+    disk.open().scan(RaftStoreKeys.CHUNKS, (key, _) -> keys.add(key));
     assertThat(keys).containsExactly(RaftStoreKeys.chunk(8, 0), RaftStoreKeys.chunk(8, 1));
   }
 

@@ -82,13 +82,13 @@ class MicroRaftWorkaroundFlagTest {
     var changes =
         new KeyValueBatch()
             .put(
-                RaftStoreKeys.identity(),
+                RaftStoreKeys.IDENTITY,
                 RaftStoreCodec.identity(MicroRaftMemberId.member(endpoint(1)), CLUSTER))
-            .put(RaftStoreKeys.voting(), RaftStoreCodec.voting(voters.contains(endpoint(1))))
+            .put(RaftStoreKeys.VOTING, RaftStoreCodec.voting(voters.contains(endpoint(1))))
             .put(
-                RaftStoreKeys.firstMembers(),
+                RaftStoreKeys.FIRST_MEMBERS,
                 RaftStoreCodec.view(RaftStoreCodec.view(voters, voters)))
-            .put(RaftStoreKeys.term(), RaftStoreCodec.term(1, null));
+            .put(RaftStoreKeys.TERM, RaftStoreCodec.term(1, null));
     for (var chunk : snapshot) {
       changes.put(
           RaftStoreKeys.chunk(chunk.getIndex(), chunk.getSnapshotChunkIndex()),
@@ -415,7 +415,7 @@ class MicroRaftWorkaroundFlagTest {
     pass(1);
     receive(appended(2, term, group().view().last(), last(AppendEntriesRequest.class)));
 
-    assertThat(group().stats().restarts()).isEqualTo(restarts);
+    assertThat(group().restarts()).isEqualTo(restarts);
     assertThat(all(TriggerLeaderElectionRequest.class).findAny().isPresent())
         .isEqualTo(restarts == 0);
   }
@@ -459,7 +459,7 @@ class MicroRaftWorkaroundFlagTest {
     group().change(new MembershipChange.Remove(successor));
     pass(500);
 
-    assertThat(group().stats().restarts()).isEqualTo(restarts);
+    assertThat(group().restarts()).isEqualTo(restarts);
   }
 
   @ParameterizedTest
@@ -618,7 +618,7 @@ class MicroRaftWorkaroundFlagTest {
     receive(snapshot(3, 3, 20, 3, part(20, 3, 1, endpoints(1, 2, 3))));
     pass(2000);
 
-    assertThat(group().stats().restarts()).isEqualTo(1);
+    assertThat(group().restarts()).isEqualTo(1);
     assertThat(entries()).containsExactly("snapshot in 3");
     assertThat(group().view().last()).isEqualTo(last);
   }

@@ -198,9 +198,9 @@ final class RaftSimulation {
   private Map<String, Long> guarded() {
     var sums = new TreeMap<String, Long>();
     for (var member : members.values()) {
-      member
-          .stats()
-          .forEach(stats -> stats.guards().forEach((g, n) -> sums.merge(g, n, Long::sum)));
+      for (var flag : MicroRaftWorkaroundFlag.values()) {
+        sums.merge(flag.name(), member.hits(flag), Long::sum);
+      }
     }
     return sums;
   }
@@ -247,7 +247,7 @@ final class RaftSimulation {
   }
 
   private static boolean isVote(KeyValueBatch changes) {
-    return changes.list().stream().allMatch(one -> Arrays.equals(one.key(), RaftStoreKeys.term()));
+    return changes.list().stream().allMatch(one -> Arrays.equals(one.key(), RaftStoreKeys.TERM));
   }
 
   // --- random actions

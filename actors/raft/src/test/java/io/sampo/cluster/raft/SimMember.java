@@ -88,9 +88,9 @@ final class SimMember {
     return running;
   }
 
-  /** Returns the Raft stats of each run of this member. */
-  List<RaftStats> stats() {
-    return all.stream().map(MicroRaftGroup::stats).toList();
+  /** Returns how often a workaround was needed in all runs of this member. */
+  long hits(MicroRaftWorkaroundFlag flag) {
+    return all.stream().mapToLong(run -> run.workarounds().hits(flag)).sum();
   }
 
   RecordingStateMachine register() {

@@ -7,8 +7,6 @@ import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,20 +18,8 @@ public final class DisabledRaftGroup implements RaftGroup {
 
   public DisabledRaftGroup(MemberId self, long nowNanos) {
     view =
-        new RaftMemberStatus(
-            self,
-            RaftMemberStatus.Role.FOLLOWER,
-            0,
-            Optional.empty(),
-            Set.of(),
-            Set.of(),
-            0,
-            0,
-            0,
-            Map.of(),
-            Set.of(),
-            new RaftMemberStatus.Condition.Stopped(),
-            nowNanos);
+        RaftMemberStatus.initial(
+            self, Set.of(), new RaftMemberStatus.Condition.Stopped(), nowNanos);
   }
 
   @Override
