@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,21 +31,12 @@ final class OutboundPeerConnection {
 
   private static final String QUEUE_FULL = "the send queue is full";
 
-  /**
-   * The dependencies that all outgoing peer connections share.
-   *
-   * @param lost called with the correlation id and the error for each request that fails because of
-   *     the connection
-   */
-  record Dependencies(
-      PeerSocketManager sockets,
-      ConnectionHandler.Dependencies handlers,
-      LongSupplier nanoTime,
-      BiConsumer<Long, PeerRequestException> lost) {}
-
   private final KnownMember member;
   private final int minProtocol;
-  private final Dependencies dependencies;
+  private final PeerSocketManager sockets;
+  private final ConnectionHandler.Dependencies handlers;
+  private final LongSupplier nanoTime;
+  private final PendingRequests pending;
   private @Nullable Connection current;
   private long usedNanos;
   private long rejectedNanos;
@@ -60,10 +50,18 @@ final class OutboundPeerConnection {
    * @param member gives the addresses, and is told what the attempts show
    * @param minProtocol the connection is refused if the other end has an earlier version
    */
-  OutboundPeerConnection(KnownMember member, int minProtocol, Dependencies dependencies) {
+  OutboundPeerConnection(
+      KnownMember member,
+      int minProtocol,
+      PeerSocketManager sockets,
+      ConnectionHandler.Dependencies handlers,
+      LongSupplier nanoTime) {
     this.member = member;
     this.minProtocol = minProtocol;
-    this.dependencies = dependencies;
+    this.sockets = sockets;
+    this.handlers = handlers;
+    this.nanoTime = nanoTime;
+    this.pending = handlers.dispatcher().pending();
   }
 
   /** One connection, from the attempt to connect until it closes. */
@@ -91,8 +89,7 @@ final class OutboundPeerConnection {
   void send(List<Frame> frames, List<Long> responses) {
     var error = accept(frames, responses);
     if (error != null) {
-      responses.forEach(
-          number -> dependencies.lost().accept(number, PeerRequestException.notSent(error)));
+      responses.forEach(number -> pending.fail(number, PeerRequestException.notSent(error)));
     }
   }
 
@@ -104,11 +101,11 @@ final class OutboundPeerConnection {
       if (connection == null) {
         return lastError;
       }
-      usedNanos = dependencies.nanoTime().getAsLong();
+      usedNanos = nanoTime.getAsLong();
       connection.awaited.addAll(responses);
       handler = connection.handler;
       if (handler == null) {
-        return connection.keep(frames, dependencies.handlers().maxBytes()) ? null : QUEUE_FULL;
+        return connection.keep(frames, handlers.maxBytes()) ? null : QUEUE_FULL;
       }
     }
     // Outside the lock, because this may write to the socket.
@@ -149,26 +146,21 @@ final class OutboundPeerConnection {
     if (connection != null
         && connection.handler != null
         && connection.awaited.isEmpty()
-        && dependencies.nanoTime().getAsLong() - usedNanos > IDLE_TIMEOUT.toNanos()) {
+        && nanoTime.getAsLong() - usedNanos > IDLE_TIMEOUT.toNanos()) {
       current = null;
       connection.handler.close();
     }
   }
 
   /** Stops tracking the response with this correlation id, which has arrived or timed out. */
-  void forget(long number) {
-    var now = connection();
-    if (now != null) {
-      now.awaited.remove(number);
+  synchronized void forget(long number) {
+    if (current != null) {
+      current.awaited.remove(number);
     }
   }
 
-  private synchronized @Nullable Connection connection() {
-    return current;
-  }
-
   private @Nullable Connection connect() {
-    long now = dependencies.nanoTime().getAsLong();
+    long now = nanoTime.getAsLong();
     if (closed || (rejected && now - rejectedNanos < RECONNECT_BACKOFF.toNanos())) {
       return null;
     }
@@ -180,16 +172,14 @@ final class OutboundPeerConnection {
     current = connection;
     // The lookup of the name may block.
     Thread.startVirtualThread(() ->
-        dependencies
-            .sockets()
-            .connect(
-                to, channel -> started(connection, channel), error -> ended(connection, error)));
+        sockets.connect(
+            to, channel -> started(connection, channel), error -> ended(connection, error)));
     return connection;
   }
 
   private synchronized ConnectionHandler started(Connection connection, Channel channel) {
     var target = new ConnectionHandler.Target(member.id(), connection.to, minProtocol);
-    var handler = new ConnectionHandler(dependencies.handlers(), channel, target);
+    var handler = new ConnectionHandler(handlers, channel, target);
     if (current != connection) {
       channel.eventLoop().execute(handler::close); // it was abandoned during the name's lookup
       return handler;
@@ -216,11 +206,10 @@ final class OutboundPeerConnection {
 
     @Override
     public void onDoubt(boolean isSilent) {
-      long startNanos = dependencies.nanoTime().getAsLong();
+      long startNanos = nanoTime.getAsLong();
       if (isSilent || isInUse(startNanos)) {
         Thread.startVirtualThread(() ->
-            dependencies
-                .sockets()
+            sockets
                 .tryPort(address)
                 .ifPresent(error -> member.onFailure(attempt(address, error, startNanos))));
       }
@@ -228,14 +217,14 @@ final class OutboundPeerConnection {
 
     @Override
     public void onResponse() {
-      member.onReached(dependencies.nanoTime().getAsLong());
+      member.onReached(nanoTime.getAsLong());
     }
 
     /** Behind a proxy the port stays open, and the next attempt would take as long to fail. */
     @Override
     public void onSilenced() {
       var error = new ConnectError(ConnectError.Kind.CLOSED, address + ": no response");
-      long sinceNanos = dependencies.nanoTime().getAsLong() - PeerSocketManager.SILENCE.toNanos();
+      long sinceNanos = nanoTime.getAsLong() - PeerSocketManager.SILENCE.toNanos();
       member.onFailure(attempt(address, error, sinceNanos));
     }
   }
@@ -245,7 +234,7 @@ final class OutboundPeerConnection {
   }
 
   private ConnectFailure attempt(PeerAddress address, ConnectError error, long startNanos) {
-    return new ConnectFailure(address, error, 1, startNanos, dependencies.nanoTime().getAsLong());
+    return new ConnectFailure(address, error, 1, startNanos, nanoTime.getAsLong());
   }
 
   private void ended(Connection connection, ConnectError socketError) {
@@ -262,7 +251,7 @@ final class OutboundPeerConnection {
         }
         current = null;
         lastError = message;
-        rejectedNanos = dependencies.nanoTime().getAsLong();
+        rejectedNanos = nanoTime.getAsLong();
         rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
       }
       if (!opened) {
@@ -270,11 +259,9 @@ final class OutboundPeerConnection {
       }
     }
     for (long number : connection.awaited) {
-      dependencies
-          .lost()
-          .accept(
-              number,
-              opened ? new PeerRequestException(message) : PeerRequestException.notSent(message));
+      pending.fail(
+          number,
+          opened ? new PeerRequestException(message) : PeerRequestException.notSent(message));
     }
   }
 

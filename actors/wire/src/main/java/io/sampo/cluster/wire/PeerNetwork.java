@@ -54,12 +54,12 @@ public final class PeerNetwork implements AutoCloseable {
   private PeerNetwork(NetworkSettings settings, Duration silenceLimit, LongSupplier nanoTime) {
     this.silenceLimit = silenceLimit;
     this.nanoTime = nanoTime;
-    this.failureDetector =
-        new FailureDetector(
-            nanoTime, Thread::startVirtualThread, this::ping, this::addressOf, this::awaitReads);
     this.sockets =
         new PeerSocketManager(
             settings, this::accept, number -> Optional.ofNullable(places.remove(number)));
+    this.failureDetector =
+        new FailureDetector(
+            nanoTime, Thread::startVirtualThread, this::ping, this::addressOf, sockets::awaitReads);
     var self = settings.self();
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
     this.identity =
@@ -231,10 +231,6 @@ public final class PeerNetwork implements AutoCloseable {
 
   private void ping(long to) {
     link(to, PeerRpcService.Lane.SMALL).send(List.of(Frame.probe()), List.of());
-  }
-
-  private CompletionStage<Void> awaitReads() {
-    return sockets.awaitReads();
   }
 
   /** Sends a one-way message, which may be lost. */
@@ -428,10 +424,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private OutboundPeerConnection newLink(KnownMember member, int minProtocol) {
-    return new OutboundPeerConnection(
-        member,
-        minProtocol,
-        new OutboundPeerConnection.Dependencies(sockets, handlers, nanoTime, pending::fail));
+    return new OutboundPeerConnection(member, minProtocol, sockets, handlers, nanoTime);
   }
 
   /** Passes what the identity check learns to the failure detector and the connections. */

@@ -5,60 +5,60 @@ import java.util.Optional;
 /** The service that a peer message is addressed to. The codes are part of the wire format. */
 public enum PeerRpcService {
   /** A Raft message. */
-  RAFT(1, Lane.RAFT),
-  HEARTBEAT(2, Lane.SMALL),
+  RAFT(1, Lane.RAFT, Policy.PLAIN),
+  HEARTBEAT(2, Lane.SMALL, Policy.PLAIN),
   /** An operation forwarded to the Raft leader. */
-  PROPOSE(3, Lane.SMALL),
+  PROPOSE(3, Lane.SMALL, Policy.PLAIN),
   /** A request to join the cluster, or to change a peer's address. */
-  JOIN(4, Lane.SMALL),
+  JOIN(4, Lane.SMALL, Policy.OPEN),
   /** A request for a peer's status. */
-  STATUS(5, Lane.SMALL),
+  STATUS(5, Lane.SMALL, Policy.OPEN),
   /** A read, write or transfer request for a replica. */
-  SHARD(6, Lane.BULK),
+  SHARD(6, Lane.BULK, Policy.WATCHED),
   /** Operations that a leader replicates to another replica. */
-  COPY(7, Lane.BULK),
+  COPY(7, Lane.BULK, Policy.WATCHED),
   /** A metadata command for the coordinator. */
-  COORDINATE(8, Lane.SMALL),
+  COORDINATE(8, Lane.SMALL, Policy.PLAIN),
   /** A request for a chunk of a replica's file. */
-  FILE(9, Lane.FILES),
+  FILE(9, Lane.FILES, Policy.WATCHED),
   /** A request for a peer's quota usage. */
-  QUOTA(10, Lane.SMALL),
+  QUOTA(10, Lane.SMALL, Policy.PLAIN),
   /** A request for the number of operations in each of a peer's replicas. */
-  REPLICA_POSITIONS(11, Lane.SMALL),
+  REPLICA_POSITIONS(11, Lane.SMALL, Policy.PLAIN),
   /** A request for a collection's disk and memory usage on a peer. */
-  MEMORY_REPORT(12, Lane.BULK),
+  MEMORY_REPORT(12, Lane.BULK, Policy.PLAIN),
   /** A search in a peer's audit log. */
-  AUDIT_SEARCH(13, Lane.BULK),
+  AUDIT_SEARCH(13, Lane.BULK, Policy.PLAIN),
   /** A request for a peer's resource usage and replica sizes. */
-  OVERVIEW(14, Lane.BULK),
+  OVERVIEW(14, Lane.BULK, Policy.PLAIN),
   /** A request for a peer's recent request rates and latencies. */
-  REQUEST_HISTORY(15, Lane.BULK),
+  REQUEST_HISTORY(15, Lane.BULK, Policy.PLAIN),
   /** A request for a peer's part in a backup, restore, fork or archive. */
-  BACKUP(16, Lane.BULK),
+  BACKUP(16, Lane.BULK, Policy.PLAIN),
   /** A request for the state of a standby's followers. */
-  STANDBY(20, Lane.BULK),
+  STANDBY(20, Lane.BULK, Policy.PLAIN),
   /** A starting peer's question who another one is and what it knows. */
-  SURVEY(21, Lane.SMALL),
+  SURVEY(21, Lane.SMALL, Policy.OPEN),
   /** Names a shard whose recovery requests need. */
-  RECOVERY_DEMAND(22, Lane.SMALL),
+  RECOVERY_DEMAND(22, Lane.SMALL, Policy.PLAIN),
 
   /** What peers know of each other's faults. */
-  OBSERVATIONS(24, Lane.SMALL),
+  OBSERVATIONS(24, Lane.SMALL, Policy.PLAIN),
 
   /** A one-way renewal of the views that a peer's reads hold. */
-  VIEW_LEASES(25, Lane.BULK),
+  VIEW_LEASES(25, Lane.BULK, Policy.PLAIN),
 
   /** A request for what is left of a damaged shard. */
-  SALVAGE(28, Lane.BULK),
+  SALVAGE(28, Lane.BULK, Policy.WATCHED),
 
   /** A test of the link to a peer, which responds at once. */
-  PING(29, Lane.SMALL),
+  PING(29, Lane.SMALL, Policy.PLAIN),
 
   /** A check whether a replica has, or is building, a graph of some points. */
-  LINK_OFFER(30, Lane.SMALL),
+  LINK_OFFER(30, Lane.SMALL, Policy.WATCHED),
 
   /** A request for some links of such a graph. */
-  LINK_PAGE(31, Lane.FILES);
+  LINK_PAGE(31, Lane.FILES, Policy.WATCHED);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -83,12 +83,22 @@ public enum PeerRpcService {
     }
   }
 
+  private enum Policy {
+    PLAIN,
+    /** See {@link #isOpenToStrangers}. */
+    OPEN,
+    /** See {@link #isWatched}. */
+    WATCHED
+  }
+
   private final byte code;
   private final Lane lane;
+  private final Policy policy;
 
-  PeerRpcService(int code, Lane lane) {
+  PeerRpcService(int code, Lane lane, Policy policy) {
     this.code = (byte) code;
     this.lane = lane;
+    this.policy = policy;
   }
 
   /**
@@ -96,29 +106,7 @@ public enum PeerRpcService {
    * target peer dead, instead of timing out.
    */
   boolean isWatched() {
-    return switch (this) {
-      case SHARD, COPY, FILE, SALVAGE, LINK_OFFER, LINK_PAGE -> true;
-      case RAFT,
-          HEARTBEAT,
-          PROPOSE,
-          JOIN,
-          STATUS,
-          COORDINATE,
-          QUOTA,
-          REPLICA_POSITIONS,
-          MEMORY_REPORT,
-          AUDIT_SEARCH,
-          OVERVIEW,
-          REQUEST_HISTORY,
-          BACKUP,
-          STANDBY,
-          SURVEY,
-          OBSERVATIONS,
-          RECOVERY_DEMAND,
-          VIEW_LEASES,
-          PING ->
-          false;
-    };
+    return policy == Policy.WATCHED;
   }
 
   /**
@@ -131,7 +119,7 @@ public enum PeerRpcService {
 
   /** Returns true if callers that are not members of this peer's cluster are served too. */
   boolean isOpenToStrangers() {
-    return this == JOIN || this == SURVEY || this == STATUS;
+    return policy == Policy.OPEN;
   }
 
   byte code() {
