@@ -1,5 +1,7 @@
 package io.sampo.storage.io;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -7,18 +9,16 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 public final class LocalDisk implements Disk {
   public static final LocalDisk INSTANCE = new LocalDisk();
@@ -177,12 +177,20 @@ public final class LocalDisk implements Disk {
   @Override
   public void delete(Path path) {
     releases.incrementAndGet();
+    FileCalls.run(path, () -> deleteTree(path));
+  }
+
+  /** Deletes a symbolic link itself, and nothing that it points to. */
+  private static void deleteTree(Path path) throws IOException {
     try {
-      Files.walkFileTree(path, new Deleting());
+      if (Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS).isDirectory()) {
+        for (var child : PortableFileNames.list(path, Stream::toList)) {
+          deleteTree(child);
+        }
+      }
+      Files.delete(path);
     } catch (NoSuchFileException _) {
-      return;
-    } catch (IOException e) {
-      throw StorageException.of(path, e);
+      // It is gone already.
     }
   }
 
@@ -203,24 +211,6 @@ public final class LocalDisk implements Disk {
         .map(PortableFileNames::name)
         .sorted()
         .toList();
-  }
-
-  private static final class Deleting extends SimpleFileVisitor<Path> {
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      Files.deleteIfExists(file);
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
-        throws IOException {
-      if (failure != null) {
-        throw failure;
-      }
-      Files.deleteIfExists(folder);
-      return FileVisitResult.CONTINUE;
-    }
   }
 
   private record LocalFile(Path path, FileChannel channel) implements DiskFile {

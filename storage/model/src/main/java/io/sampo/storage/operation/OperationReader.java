@@ -47,8 +47,7 @@ final class OperationReader {
           "operation format %d is not known to this build".formatted(version));
     }
     int code = octet("code");
-    need(8, "number");
-    long number = in.getLong();
+    long number = number();
     var stamp = stamp();
     var operation = body(code);
     if (in.hasRemaining()) {
@@ -137,14 +136,8 @@ final class OperationReader {
   private PointId id() {
     int code = octet("id");
     return switch (code) {
-      case OperationWireCodes.ID_NUMBER -> {
-        need(8, "id");
-        yield new PointId.Num(in.getLong());
-      }
-      case OperationWireCodes.ID_UUID -> {
-        need(16, "id");
-        yield new PointId.Uuid(in.getLong(), in.getLong());
-      }
+      case OperationWireCodes.ID_NUMBER -> new PointId.Num(need(8, "id").getLong());
+      case OperationWireCodes.ID_UUID -> new PointId.Uuid(need(16, "id").getLong(), in.getLong());
       default -> throw unknown("id", code);
     };
   }
@@ -229,10 +222,7 @@ final class OperationReader {
     int code = octet("path");
     return switch (code) {
       case OperationWireCodes.STEP_KEY -> new JsonPath.Step.Key(text());
-      case OperationWireCodes.STEP_INDEX -> {
-        need(4, "path");
-        yield new JsonPath.Step.Index(in.getInt());
-      }
+      case OperationWireCodes.STEP_INDEX -> new JsonPath.Step.Index(need(4, "path").getInt());
       case OperationWireCodes.STEP_EACH -> new JsonPath.Step.Each();
       default -> throw unknown("path step", code);
     };
@@ -283,14 +273,12 @@ final class OperationReader {
   private NewVector newVector() {
     int code = octet("vector");
     return switch (code) {
-      case OperationWireCodes.NEW_DENSE -> {
-        need(4, "vector");
-        yield new NewVector.Dense(
-            in.getInt(),
-            code(OperationWireCodes.DISTANCE),
-            flag(),
-            nullable(() -> code(OperationWireCodes.DATATYPE)));
-      }
+      case OperationWireCodes.NEW_DENSE ->
+          new NewVector.Dense(
+              need(4, "vector").getInt(),
+              code(OperationWireCodes.DISTANCE),
+              flag(),
+              nullable(() -> code(OperationWireCodes.DATATYPE)));
       case OperationWireCodes.NEW_SPARSE ->
           new NewVector.Sparse(
               nullable(() -> code(OperationWireCodes.MODIFIER)),
@@ -317,8 +305,7 @@ final class OperationReader {
   }
 
   private long number() {
-    need(8, "number");
-    return in.getLong();
+    return need(8, "number").getLong();
   }
 
   private <T> @Nullable T nullable(Supplier<T> read) {
@@ -378,14 +365,15 @@ final class OperationReader {
   }
 
   private int octet(String what) {
-    need(1, what);
-    return in.get() & 0xFF;
+    return need(1, what).get() & 0xFF;
   }
 
-  private void need(int bytes, String what) {
+  /** Returns the input, once it is known to have this many more bytes. */
+  private ByteBuffer need(int bytes, String what) {
     if (in.remaining() < bytes) {
       throw truncated(what);
     }
+    return in;
   }
 
   private static OperationFormatException unknown(String what, int code) {

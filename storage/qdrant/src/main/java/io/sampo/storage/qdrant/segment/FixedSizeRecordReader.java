@@ -51,8 +51,9 @@ interface FixedSizeRecordReader {
     file.require(
         config.get("chunk_size_bytes").unsigned() == perChunk * recordBytes,
         "its sizes differ from the settings of the vector");
-    var chunks = new LazilyOpenedChunkFiles(folder, "chunk_", ".mmap");
-    return index -> chunks.get(index / perChunk).slice(index % perChunk * recordBytes, recordBytes);
+    var chunks = folder.numbered("chunk_", ".mmap");
+    return index ->
+        chunks.apply(index / perChunk).slice(index % perChunk * recordBytes, recordBytes);
   }
 
   /**

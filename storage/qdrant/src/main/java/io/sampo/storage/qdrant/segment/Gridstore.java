@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.zip.CRC32C;
 import org.apache.lucene.store.ByteArrayDataInput;
 import org.apache.lucene.util.compress.LZ4;
@@ -33,7 +34,7 @@ final class Gridstore {
 
   private final ImportMemoryTracker heap;
   private final SourceFile tracker;
-  private final LazilyOpenedChunkFiles pages;
+  private final LongFunction<SourceFile> pages;
   private final long pageBytes;
   private final long blockBytes;
   private final boolean compressed;
@@ -60,7 +61,7 @@ final class Gridstore {
     this.heap = heap;
     this.pageBytes = config.get("page_size_bytes").integer(1, Integer.MAX_VALUE);
     this.blockBytes = config.get("block_size_bytes").integer(1, pageBytes);
-    this.pages = new LazilyOpenedChunkFiles(folder, "page_", ".dat");
+    this.pages = folder.numbered("page_", ".dat");
     this.tracker = folder.file("tracker.dat");
     tracker.require(tracker.has(Integer.BYTES, tracker.u32(0) * POINTER_BYTES), "it is cut short");
     folder.find("tracker_journal.dat").ifPresent(this::readJournal);
@@ -104,11 +105,11 @@ final class Gridstore {
     long page = pointer.u32(4);
     long offset = pointer.u32(8) * blockBytes;
     pointer.require(pointer.u32(0) == 1 && offset < pageBytes, "a pointer is invalid");
-    var path = pages.get(page).path();
+    var path = pages.apply(page).path();
     var stored = allocate(pointer.path(), pointer.u32(12));
     for (int done = 0; done < stored.length; page++, offset = 0) {
       int length = (int) Math.min(stored.length - done, pageBytes - offset);
-      pages.get(page).read(offset, stored, done, length);
+      pages.apply(page).read(offset, stored, done, length);
       done += length;
     }
     return Optional.of(SourceFile.of(path, compressed ? decompress(path, stored) : stored));

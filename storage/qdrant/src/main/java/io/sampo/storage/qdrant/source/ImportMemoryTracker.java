@@ -1,5 +1,7 @@
 package io.sampo.storage.qdrant.source;
 
+import io.sampo.storage.memory.AllocationTracker;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Reservation;
 
 /** Tracks the heap reserved for reading Qdrant's files, and releases it on close. Thread-safe. */
@@ -10,28 +12,18 @@ public final class ImportMemoryTracker implements AutoCloseable {
    */
   private static final long MAX_VALUE_BYTES = 256L << 20;
 
-  /**
-   * The increment in which memory is reserved. Reserving in batches avoids taking the memory
-   * budget's lock for every allocation.
-   */
-  private static final long STEP_BYTES = 64 << 10;
-
   private final Reservation memory;
-  private long usedBytes;
-  private long reservedBytes;
+  private final AllocationTracker allocations;
   private volatile long largestValueBytes;
 
   public ImportMemoryTracker(Reservation memory) {
-    this.memory = memory;
+    this.memory = ChildMemoryReservation.within(memory);
+    this.allocations = new AllocationTracker(this.memory);
   }
 
   /** Reserves bytes that stay in use until the reader closes. */
   public synchronized void retain(long bytes) {
-    if (usedBytes + bytes > reservedBytes) {
-      memory.grow(bytes + STEP_BYTES);
-      reservedBytes += bytes + STEP_BYTES;
-    }
-    usedBytes += bytes;
+    allocations.charge(bytes);
   }
 
   /**
@@ -51,8 +43,7 @@ public final class ImportMemoryTracker implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    memory.shrink(reservedBytes);
-    reservedBytes = 0;
+  public void close() {
+    memory.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.storage.qdrant.source;
 
+import io.sampo.storage.io.BulkInputStream;
 import io.sampo.storage.io.ImmutableFileOperations;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
@@ -192,13 +193,8 @@ public final class SourceFile {
   }
 
   public InputStream stream() {
-    return new InputStream() {
+    return new BulkInputStream() {
       private long position;
-
-      @Override
-      public int read() {
-        return position < size ? u8(position++) : -1;
-      }
 
       @Override
       public int read(byte[] into, int at, int length) {

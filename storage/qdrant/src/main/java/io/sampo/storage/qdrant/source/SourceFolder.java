@@ -2,6 +2,8 @@ package io.sampo.storage.qdrant.source;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 
 /** A folder on disk or in an archive. A missing folder is treated as empty. Thread-safe. */
 public interface SourceFolder {
@@ -23,6 +25,12 @@ public interface SourceFolder {
 
   default SourceFile file(String name) {
     return find(name).orElseThrow(() -> UnreadableQdrantDataException.missing(pathOf(name)));
+  }
+
+  /** Returns the numbered page or chunk files of a store. Each is opened on first use. */
+  default LongFunction<SourceFile> numbered(String prefix, String suffix) {
+    var opened = new ConcurrentHashMap<Long, SourceFile>();
+    return number -> opened.computeIfAbsent(number, _ -> file(prefix + number + suffix));
   }
 
   default boolean has(String name) {
