@@ -21,8 +21,8 @@ public record Permissions(
 
   public static Permissions of(Rights rights, boolean authRequired) {
     return switch (rights) {
-      case Rights.Global(var manages) ->
-          new Permissions(authRequired, manages ? "m" : "r", Map.of(), null);
+      case Rights.Global _ ->
+          new Permissions(authRequired, rights.equals(Rights.ALL) ? "m" : "r", Map.of(), null);
       case Rights.PerCollection some ->
           new Permissions(
               authRequired,

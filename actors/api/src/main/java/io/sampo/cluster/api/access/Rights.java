@@ -17,52 +17,20 @@ public sealed interface Rights {
   Rights READ = new Global(false);
 
   /** Access to the node and all collections, including writes if {@code changes} is true. */
-  record Global(boolean changes) implements Rights {
+  final class Global implements Rights {
+    private final boolean changes;
+
+    // Private, so that only the initializer of Rights starts that of this class: two could
+    // deadlock.
+    private Global(boolean changes) {
+      this.changes = changes;
+    }
+
     @Override
     public Optional<String> rejection(RequiredAccess need, @Nullable String collection) {
       return changes || !need.changes()
           ? Optional.empty()
           : Optional.of("Global manage access is required");
-    }
-
-    @Override
-    public @Nullable Set<String> readable() {
-      return null;
-    }
-
-    @Override
-    public boolean lists(String collection) {
-      return true;
-    }
-
-    @Override
-    public Optional<Set<ShardKey>> shardKeys(String collection) {
-      return Optional.empty();
-    }
-
-    @Override
-    public boolean sees(String collection) {
-      return true;
-    }
-
-    @Override
-    public boolean lists(Alias alias) {
-      return true;
-    }
-
-    @Override
-    public List<ShardKey> visibleKeys(String collection, List<ShardKey> all) {
-      return all;
-    }
-
-    @Override
-    public boolean hasShardKeys() {
-      return false;
-    }
-
-    @Override
-    public boolean isGlobal() {
-      return true;
     }
   }
 
@@ -100,48 +68,6 @@ public sealed interface Rights {
           ? Optional.of("Only points access is allowed for collection " + collection)
           : Optional.empty();
     }
-
-    @Override
-    public Set<String> readable() {
-      return levels.keySet();
-    }
-
-    @Override
-    public boolean lists(String collection) {
-      return levels.containsKey(collection);
-    }
-
-    @Override
-    public Optional<Set<ShardKey>> shardKeys(String collection) {
-      return Optional.ofNullable(keys.get(collection));
-    }
-
-    @Override
-    public boolean sees(String collection) {
-      return lists(collection) && shardKeys(collection).isEmpty();
-    }
-
-    @Override
-    public boolean lists(Alias alias) {
-      return lists(alias.name()) && lists(alias.collection());
-    }
-
-    @Override
-    public List<ShardKey> visibleKeys(String collection, List<ShardKey> all) {
-      return shardKeys(collection)
-          .map(own -> all.stream().filter(own::contains).toList())
-          .orElse(all);
-    }
-
-    @Override
-    public boolean hasShardKeys() {
-      return !keys.isEmpty();
-    }
-
-    @Override
-    public boolean isGlobal() {
-      return false;
-    }
   }
 
   /** The access level within one collection. */
@@ -160,29 +86,50 @@ public sealed interface Rights {
   Optional<String> rejection(RequiredAccess need, @Nullable String collection);
 
   /** Returns the collections that are readable at least in part, or {@code null} for all. */
-  @Nullable Set<String> readable();
+  default @Nullable Set<String> readable() {
+    return this instanceof PerCollection some ? some.levels().keySet() : null;
+  }
 
   /** Returns true if the client may read the whole collection, and so its statistics. */
-  boolean sees(String collection);
+  default boolean sees(String collection) {
+    return lists(collection) && shardKeys(collection).isEmpty();
+  }
 
   /** Returns true if the client may know the name of the collection or alias. */
-  boolean lists(String collection);
+  default boolean lists(String collection) {
+    var readable = readable();
+    return readable == null || readable.contains(collection);
+  }
 
   /** Returns true if the client may know both the alias and its target collection. */
-  boolean lists(Alias alias);
+  default boolean lists(Alias alias) {
+    return lists(alias.name()) && lists(alias.collection());
+  }
 
   /**
    * Returns the shard keys to which access to the collection is bound, in the order of the token,
    * or empty if it is not bound.
    */
-  Optional<Set<ShardKey>> shardKeys(String collection);
+  default Optional<Set<ShardKey>> shardKeys(String collection) {
+    return this instanceof PerCollection some
+        ? Optional.ofNullable(some.keys().get(collection))
+        : Optional.empty();
+  }
 
   /** Returns those of a collection's shard keys that the client may know. */
-  List<ShardKey> visibleKeys(String collection, List<ShardKey> all);
+  default List<ShardKey> visibleKeys(String collection, List<ShardKey> all) {
+    return shardKeys(collection)
+        .map(own -> all.stream().filter(own::contains).toList())
+        .orElse(all);
+  }
 
   /** Returns true if access to any collection is bound to shard keys. */
-  boolean hasShardKeys();
+  default boolean hasShardKeys() {
+    return this instanceof PerCollection some && !some.keys().isEmpty();
+  }
 
   /** Returns true if the rights cover the whole node rather than specific collections. */
-  boolean isGlobal();
+  default boolean isGlobal() {
+    return this instanceof Global;
+  }
 }
