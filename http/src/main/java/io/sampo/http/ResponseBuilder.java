@@ -1,6 +1,9 @@
 package io.sampo.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.JsonFragmentWriter;
@@ -9,6 +12,7 @@ import io.sampo.http.routes.RestResponse;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.Reservation;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +49,13 @@ record ResponseBuilder(
 
   private static final double NANOS_PER_SECOND = 1e9;
 
+  private record Usage(
+      @JsonInclude(Include.NON_EMPTY) Map<String, Long> hardware,
+      @JsonInclude(Include.ALWAYS) @Nullable Object inference) {}
+
+  /** The envelope of a response without a result. */
+  private record Outcome(Object status, double time) {}
+
   HttpResponse success(HttpRequest request, RestResponse response, long start) {
     return switch (response) {
       case RestResponse.Result(var body) ->
@@ -66,16 +77,7 @@ record ResponseBuilder(
               memory,
               start);
       case RestResponse.Bare(var body) -> json(request, 200, body);
-      case RestResponse.Accepted() ->
-          json(
-              request,
-              202,
-              out -> {
-                out.writeStartObject();
-                out.writeStringField("status", "accepted");
-                out.writeNumberField("time", seconds(start));
-                out.writeEndObject();
-              });
+      case RestResponse.Accepted() -> outcome(request, 202, "accepted", start);
       case RestResponse.File(var download) -> SnapshotDownloadResponder.response(request, download);
       case RestResponse.Unchanged() -> HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED);
       case RestResponse.Text(var status, var text) ->
@@ -129,11 +131,8 @@ record ResponseBuilder(
 
   private static void partial(List<Integer> missing, JsonGenerator out) throws IOException {
     out.writeBooleanField("partial", !missing.isEmpty());
-    out.writeArrayFieldStart("missing_shards");
-    for (int shard : missing) {
-      out.writeNumber(shard);
-    }
-    out.writeEndArray();
+    out.writeFieldName("missing_shards");
+    ApiJson.write(missing, out);
   }
 
   /** Writes the status, time and usage fields that follow the result, and closes the object. */
@@ -150,47 +149,23 @@ record ResponseBuilder(
     if (hardware.isEmpty() && tokens.isEmpty()) {
       return;
     }
-    out.writeObjectFieldStart("usage");
-    if (!hardware.isEmpty()) {
-      out.writeObjectFieldStart("hardware");
-      for (var sum : hardware.entrySet()) {
-        out.writeNumberField(sum.getKey(), sum.getValue());
-      }
-      out.writeEndObject();
-    }
-    if (tokens.isEmpty()) {
-      out.writeNullField("inference");
-    } else {
-      out.writeObjectFieldStart("inference");
-      out.writeObjectFieldStart("models");
-      for (var model : tokens.entrySet()) {
-        out.writeObjectFieldStart(model.getKey());
-        out.writeNumberField("tokens", model.getValue());
-        out.writeEndObject();
-      }
-      out.writeEndObject();
-      out.writeEndObject();
-    }
-    out.writeEndObject();
+
+    var models = new LinkedHashMap<String, Object>();
+    tokens.forEach((model, count) -> models.put(model, Map.of("tokens", count)));
+    out.writeFieldName("usage");
+    ApiJson.write(new Usage(hardware, models.isEmpty() ? null : Map.of("models", models)), out);
   }
 
   HttpResponse error(HttpRequest request, ErrorResponse error, long start) {
-    var response =
-        json(
-            request,
-            error.status(),
-            out -> {
-              out.writeStartObject();
-              out.writeObjectFieldStart("status");
-              out.writeStringField("error", error.text());
-              out.writeEndObject();
-              out.writeNumberField("time", seconds(start));
-              out.writeEndObject();
-            });
+    var response = outcome(request, error.status(), Map.of("error", error.text()), start);
     return error.retryAfterSeconds().isPresent()
         ? response.addHeader(
             RawHeader.create("retry-after", Long.toString(error.retryAfterSeconds().getAsLong())))
         : response;
+  }
+
+  private HttpResponse outcome(HttpRequest request, int code, Object status, long start) {
+    return json(request, code, out -> ApiJson.write(new Outcome(status, seconds(start)), out));
   }
 
   private double seconds(long start) {

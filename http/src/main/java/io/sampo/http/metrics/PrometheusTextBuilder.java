@@ -55,8 +55,7 @@ final class PrometheusTextBuilder {
       out.append(name).append(suffix);
       for (int i = 0; i < labels.size(); i += 2) {
         out.append(i == 0 ? '{' : ',').append(labels.get(i)).append("=\"");
-        escape(labels.get(i + 1));
-        out.append('"');
+        out.append(escape(labels.get(i + 1))).append('"');
       }
       out.append(labels.isEmpty() ? " " : "} ").append(value).append('\n');
       return this;
@@ -87,15 +86,7 @@ final class PrometheusTextBuilder {
         : BigDecimal.valueOf(value).toPlainString();
   }
 
-  private void escape(String value) {
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '\\' -> out.append("\\\\");
-        case '"' -> out.append("\\\"");
-        case '\n' -> out.append("\\n");
-        default -> out.append(c);
-      }
-    }
+  private static String escape(String label) {
+    return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 }

@@ -45,7 +45,7 @@ public final class QuotaAndIssueRoutes {
   }
 
   private static boolean isVisible(Issue issue, Rights rights) {
-    var collection = issue.relatedCollection();
+    var collection = issue.collection();
     return collection == null ? rights.isGlobal() : rights.sees(collection);
   }
 

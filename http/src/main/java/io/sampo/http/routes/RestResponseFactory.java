@@ -1,12 +1,11 @@
 package io.sampo.http.routes;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.JsonValueWriter;
+import io.sampo.http.json.response.PagedResultWriter.Part;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,18 +58,12 @@ final class RestResponseFactory {
     return later(stage, (value, out) -> out.writeBoolean(value));
   }
 
-  /** Writes a result of an endpoint as JSON. */
-  @FunctionalInterface
-  interface Writer<T> {
-    void write(T value, JsonGenerator out) throws IOException;
-  }
-
   /** Like {@link #result}, for a result that is still to come. */
   static CompletionStage<RestResponse> later(CompletionStage<?> stage) {
     return later(stage, ApiJson::write);
   }
 
-  static <T> CompletionStage<RestResponse> later(CompletionStage<T> stage, Writer<T> writer) {
+  static <T> CompletionStage<RestResponse> later(CompletionStage<T> stage, Part<T> writer) {
     return stage.thenApply(value -> new RestResponse.Result(out -> writer.write(value, out)));
   }
 

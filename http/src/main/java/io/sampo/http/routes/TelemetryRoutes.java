@@ -33,8 +33,8 @@ public record TelemetryRoutes(TelemetryApi telemetry, String prefix) {
       return later(
           telemetry.view(true, timeout(call)),
           (view, out) ->
-              new TelemetryWriter(view.restrictedTo(call.rights()::sees), level, anonymity, false)
-                  .writeCollections(out));
+              new TelemetryWriter(view, level, anonymity, false)
+                  .writeCollections(call.rights()::sees, out));
     }
     return later(
         telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, timeout(call)),

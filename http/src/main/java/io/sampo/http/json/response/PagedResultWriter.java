@@ -11,6 +11,8 @@ import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetValue;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
@@ -24,12 +26,13 @@ public final class PagedResultWriter {
   /** Maximum heap size of the facet values in one page. */
   private static final long FACET_PAGE_BYTES = 1 << 20;
 
-  private PagedResultWriter() {}
-
+  /** Writes a result, or a part of one, as JSON. */
   @FunctionalInterface
-  private interface Part<T> {
+  public interface Part<T> {
     void write(T value, JsonGenerator out) throws IOException;
   }
+
+  private PagedResultWriter() {}
 
   /** Writes points as an array. */
   public static JsonFragmentWriter records(ResultPage<List<PointRecord>> first) {
@@ -107,14 +110,12 @@ public final class PagedResultWriter {
         pages(
             first,
             new Nested<>(
-                out -> startList("hits", out),
-                PointGroup::hits,
-                AggregationResponseWriter::endGroup)));
+                out -> startList("hits", out), PointGroup::hits, PagedResultWriter::endGroup)));
   }
 
   /** Writes facet values with their point counts. */
   public static JsonFragmentWriter facet(List<FacetHit> hits) {
-    return list("hits", pages(facetPage(hits, 0), each(AggregationResponseWriter::facetHit)));
+    return list("hits", pages(facetPage(hits, 0), each(PagedResultWriter::facetHit)));
   }
 
   private static ResultPage<List<FacetHit>> facetPage(List<FacetHit> hits, int from) {
@@ -131,8 +132,7 @@ public final class PagedResultWriter {
   /** Writes a distance matrix as a list of point pairs. */
   public static JsonFragmentWriter pairs(ResultPage<DistanceMatrix> first) {
     var ids = first.content().ids();
-    return list(
-        "pairs", cells(first, (cell, out) -> AggregationResponseWriter.pair(cell, ids, out)));
+    return list("pairs", cells(first, (cell, out) -> pair(cell, ids, out)));
   }
 
   /**
@@ -242,5 +242,48 @@ public final class PagedResultWriter {
         }
       }
     }
+  }
+
+  /** Closes the list of a group's hits, and writes the rest of the group. */
+  private static void endGroup(PointGroup group, JsonGenerator out) throws IOException {
+    out.writeEndArray();
+    out.writeFieldName("id");
+    switch (group.id()) {
+      case PointGroup.Id.Text(var value) -> out.writeString(value);
+      case PointGroup.Id.Int(var value) -> out.writeNumber(value);
+      case PointGroup.Id.Unsigned(var value) -> PointJsonWriter.unsigned(value, out);
+    }
+    var lookup = group.lookup();
+    if (lookup != null) {
+      out.writeFieldName("lookup");
+      PointJsonWriter.record(lookup, out);
+    }
+    out.writeEndObject();
+  }
+
+  /** Writes a facet value and its point count. */
+  private static void facetHit(FacetHit hit, JsonGenerator out) throws IOException {
+    out.writeStartObject();
+    out.writeFieldName("value");
+    switch (hit.value()) {
+      case FacetValue.Text(var value) -> out.writeString(value);
+      case FacetValue.Int(var value) -> out.writeNumber(value);
+      case FacetValue.Bool(var value) -> out.writeBoolean(value);
+    }
+    out.writeNumberField("count", hit.count());
+    out.writeEndObject();
+  }
+
+  /** Writes one distance with the ids of its two points. */
+  private static void pair(DistanceMatrix.Cell cell, List<PointId> ids, JsonGenerator out)
+      throws IOException {
+    out.writeStartObject();
+    out.writeFieldName("a");
+    PointJsonWriter.id(ids.get(cell.row()), out);
+    out.writeFieldName("b");
+    PointJsonWriter.id(ids.get(cell.column()), out);
+    out.writeFieldName("score");
+    PointJsonWriter.number(cell.score(), out);
+    out.writeEndObject();
   }
 }

@@ -19,6 +19,7 @@ import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -27,6 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the JSON of the {@code /quotas} and {@code /issues} endpoints. */
 public final class QuotaAndIssueJsonCodec {
+  private record Quotas(QuotaConfig config, Usage usage, @Nullable Map<String, Usage> peers) {}
+
+  private record Usage(
+      @Nullable Boolean exceeded,
+      @Nullable Integer residentMemoryPercent,
+      @Nullable Integer diskUsagePercent) {}
+
   private QuotaAndIssueJsonCodec() {}
 
   /** Reads the cluster-wide quota configuration. */
@@ -51,31 +59,13 @@ public final class QuotaAndIssueJsonCodec {
   /** Writes the quota configuration and the current usage of this node and its peers. */
   public static void quotas(QuotaStatus status, Map<PeerId, PeerUsage> peers, JsonGenerator out)
       throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          all.field("config", status.config())
-              .object(
-                  "usage",
-                  usage ->
-                      usage(orNull(status.usage().memory()), orNull(status.usage().disk()), usage));
-          if (!peers.isEmpty()) {
-            all.map(
-                "peers",
-                peers,
-                (peer, one) ->
-                    usage(
-                        peer.memoryPercent(),
-                        peer.diskPercent(),
-                        one.field("exceeded", peer.refusal() != null)));
-          }
-        });
-  }
-
-  private static void usage(
-      @Nullable Integer memory, @Nullable Integer disk, JsonObjectWriter members)
-      throws IOException {
-    members.optional("resident_memory_percent", memory).optional("disk_usage_percent", disk);
+    var own = new Usage(null, orNull(status.usage().memory()), orNull(status.usage().disk()));
+    var byPeer = new LinkedHashMap<String, Usage>();
+    peers.forEach((id, peer) ->
+        byPeer.put(
+            id.toString(),
+            new Usage(peer.refusal() != null, peer.memoryPercent(), peer.diskPercent())));
+    ApiJson.write(new Quotas(status.config(), own, byPeer.isEmpty() ? null : byPeer), out);
   }
 
   private static @Nullable Integer orNull(OptionalInt percent) {
@@ -204,7 +194,7 @@ public final class QuotaAndIssueJsonCodec {
         null,
         null,
         issue.seen().toString(),
-        issue.relatedCollection());
+        issue.collection());
   }
 
   private static IssueReport peerFault(Issue.PeerFault issue) {

@@ -2,6 +2,7 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.HostTelemetry;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
@@ -13,10 +14,12 @@ import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.runtime.settings.ConfigKey;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,32 +42,34 @@ public record TelemetryWriter(
   }
 
   /** Writes the telemetry for a client without global access: no peers, requests or memory. */
-  public void writeCollections(JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(out, this::restricted);
-  }
-
-  private void restricted(JsonObjectWriter all) throws IOException {
-    common(all);
-    if (level >= COLLECTIONS_LEVEL) {
-      all.object("hardware", this::hardware);
-    }
+  public void writeCollections(Predicate<String> isVisible, JsonGenerator out) throws IOException {
+    var visible = view.collections().stream().filter(one -> isVisible.test(one.name())).toList();
+    JsonObjectWriter.object(
+        out,
+        all -> {
+          common(visible.size(), visible, all);
+          if (level >= COLLECTIONS_LEVEL) {
+            all.object("hardware", visible, this::hardware);
+          }
+        });
   }
 
   private void everything(JsonObjectWriter all) throws IOException {
-    common(all);
+    common(view.collectionCount(), view.collections(), all);
     all.object("cluster", this::cluster).object("requests", this::requests);
     if (level >= COLLECTIONS_LEVEL) {
       all.object("memory", this::memory)
-          .object("hardware", this::hardware)
+          .object("hardware", view.collections(), this::hardware)
           .object("search_pool", this::searchPool);
     }
     all.object("quota", this::quota);
   }
 
-  private void common(JsonObjectWriter all) throws IOException {
+  private void common(int count, List<CollectionTelemetry> shown, JsonObjectWriter all)
+      throws IOException {
     all.field("id", view.facts().id())
         .object("app", this::app)
-        .object("collections", this::collections);
+        .object("collections", members -> collections(count, shown, members));
   }
 
   private void searchPool(JsonObjectWriter pool) throws IOException {
@@ -118,17 +123,16 @@ public record TelemetryWriter(
     return value.isPresent() ? value.getAsLong() : null;
   }
 
-  private void collections(JsonObjectWriter members) throws IOException {
-    members.field("number_of_collections", view.collectionCount());
+  private void collections(int count, List<CollectionTelemetry> shown, JsonObjectWriter members)
+      throws IOException {
+    members.field("number_of_collections", count);
     var limit = setting(StorageKeys.MAX_COLLECTIONS).filter(max -> max < Long.MAX_VALUE);
     members.optional("max_collections", limit.orElse(null));
     if (level < COLLECTIONS_LEVEL) {
       return;
     }
     var writer = new CollectionTelemetryWriter(level, anonymity);
-    members
-        .array("collections", view.collections(), writer::write)
-        .array("snapshots", view.collections(), writer::snapshots);
+    members.array("collections", shown, writer::write).array("snapshots", shown, writer::snapshots);
   }
 
   private void cluster(JsonObjectWriter members) throws IOException {
@@ -255,12 +259,13 @@ public record TelemetryWriter(
         .field("retained_bytes", memory.retained());
   }
 
-  private void hardware(JsonObjectWriter members) throws IOException {
+  private void hardware(List<CollectionTelemetry> shown, JsonObjectWriter members)
+      throws IOException {
     var writer = new CollectionTelemetryWriter(level, anonymity);
     members.object(
         "collection_data",
         all -> {
-          for (var collection : view.collections()) {
+          for (var collection : shown) {
             all.object(anonymity.name(collection.name()), collection.local(), writer::usage);
           }
         });

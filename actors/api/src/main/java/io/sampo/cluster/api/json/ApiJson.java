@@ -26,6 +26,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -60,11 +61,11 @@ public final class ApiJson {
           .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
           .addModule(
               new SimpleModule("api")
-                  .addSerializer(Enum.class, new EnumSerializer())
+                  .addSerializer(Enum.class, new ScalarSerializer<>(ApiJson::word))
                   .addSerializer(ReplicaState.class, new ScalarSerializer<>(ReplicaState::label))
                   .addSerializer(PeerId.class, new ScalarSerializer<>(PeerId::value))
                   .addSerializer(LocalDateTime.class, new ScalarSerializer<>(TO_SECONDS::format))
-                  .addSerializer(ShardKey.class, new ShardKeySerializer())
+                  .addSerializer(ShardKey.class, new ScalarSerializer<>(ApiJson::scalar))
                   .addDeserializer(ShardKey.class, new ShardKeyDeserializer()))
           .build();
 
@@ -93,12 +94,15 @@ public final class ApiJson {
   }
 
   /** Jackson's own lower case depends on the default locale. */
-  private static final class EnumSerializer extends JsonSerializer<Object> {
-    @Override
-    public void serialize(Object constant, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
-      out.writeString(((Enum<?>) constant).name().toLowerCase(Locale.ROOT));
-    }
+  private static String word(Object constant) {
+    return ((Enum<?>) constant).name().toLowerCase(Locale.ROOT);
+  }
+
+  private static Object scalar(ShardKey key) {
+    return switch (key) {
+      case ShardKey.Name(var name) -> name;
+      case ShardKey.Num(var number) -> new BigInteger(Long.toUnsignedString(number));
+    };
   }
 
   /** Writes a value as the string or number that stands for it. */
@@ -113,17 +117,6 @@ public final class ApiJson {
     public void serialize(T value, JsonGenerator out, SerializerProvider provider)
         throws IOException {
       provider.defaultSerializeValue(scalar.apply(value), out);
-    }
-  }
-
-  private static final class ShardKeySerializer extends JsonSerializer<ShardKey> {
-    @Override
-    public void serialize(ShardKey key, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
-      switch (key) {
-        case ShardKey.Name(var name) -> out.writeString(name);
-        case ShardKey.Num(var number) -> out.writeNumber(Long.toUnsignedString(number));
-      }
     }
   }
 

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The data of the node's telemetry and metrics endpoints. Thread-safe. */
@@ -33,28 +32,7 @@ public interface TelemetryApi {
       ProcessTelemetry.Memory memory,
       HostTelemetry host,
       QuotaStatus quotas,
-      OptionalLong auditBytes) {
-
-    /**
-     * Returns a copy that includes only the collections for which {@code isVisible} returns true.
-     * The collection count is adjusted to match.
-     */
-    public View restrictedTo(Predicate<String> isVisible) {
-      var visible = collections.stream().filter(one -> isVisible.test(one.name())).toList();
-      return new View(
-          facts,
-          visible.size(),
-          visible,
-          cluster,
-          metadata,
-          rest,
-          grpc,
-          memory,
-          host,
-          quotas,
-          auditBytes);
-    }
-  }
+      OptionalLong auditBytes) {}
 
   /** Returns the recorder of REST responses. */
   ResponseMetricsRecorder rest();

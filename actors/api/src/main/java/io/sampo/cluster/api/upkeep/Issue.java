@@ -81,7 +81,12 @@ public sealed interface Issue {
       implements Issue {}
 
   /** The measured recall of a kind of search is below its target, or low without one. */
-  record LowRecall(RecallReport report, Instant seen) implements Issue {}
+  record LowRecall(RecallReport report, Instant seen) implements Issue {
+    @Override
+    public String collection() {
+      return report.collection();
+    }
+  }
 
   /**
    * A collection's shards are so small that searches would cost less with {@code advised} shards.
@@ -91,22 +96,11 @@ public sealed interface Issue {
   record SmallShards(String collection, int shards, long points, int advised, Instant seen)
       implements Issue {}
 
-  /** Returns the affected collection, or {@code null} for a node-level issue. */
-  default @Nullable String relatedCollection() {
-    return switch (this) {
-      case UnindexedField field -> field.collection();
-      case DivergedReplicas replicas -> replicas.collection();
-      case UnopenableShard shard -> shard.collection();
-      case MissingPoints points -> points.collection();
-      case IncompleteRestore restore -> restore.collection();
-      case FailedIndex index -> index.collection();
-      case DamagedVectors vectors -> vectors.collection();
-      case IneffectiveSetting setting -> setting.collection();
-      case MisplacedShardKey key -> key.collection();
-      case IncompleteListener listener -> listener.collection();
-      case SmallShards shards -> shards.collection();
-      case LowRecall low -> low.report().collection();
-      case PeerFault _, DamagedFile _, KeptFiles _, TooManyCollections _, LinkedBackup _ -> null;
-    };
+  /**
+   * Returns the affected collection, or {@code null} for an issue of the node. A record's component
+   * of this name overrides it.
+   */
+  default @Nullable String collection() {
+    return null;
   }
 }
