@@ -1,7 +1,8 @@
 package io.sampo.grpc;
 
+import static io.sampo.cluster.socket.Requests.header;
+
 import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -13,7 +14,7 @@ final class BearerScheme {
   private BearerScheme() {}
 
   static HttpRequest normalize(HttpRequest request) {
-    var scheme = VARIANT.matcher(request.getHeader(HEADER).map(HttpHeader::value).orElse(""));
+    var scheme = VARIANT.matcher(header(request, HEADER).orElse(""));
     return scheme.lookingAt()
         ? request
             .removeHeader(HEADER)

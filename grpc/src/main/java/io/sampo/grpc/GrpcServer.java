@@ -1,7 +1,10 @@
 package io.sampo.grpc;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.grpc.ServiceDescriptor;
 import io.sampo.cluster.api.NodeApi;
+import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.places.RequestPlaces;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
@@ -9,12 +12,10 @@ import io.sampo.cluster.socket.ConnectionAges;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.call.GrpcRouter;
-import io.sampo.grpc.call.HardwareUsageInterceptor;
 import io.sampo.grpc.reflection.ReflectionService;
 import io.sampo.grpc.services.CollectionsService;
 import io.sampo.grpc.services.HealthService;
 import io.sampo.grpc.services.PointsService;
-import io.sampo.grpc.services.QdrantService;
 import io.sampo.grpc.services.QueryService;
 import io.sampo.grpc.services.SnapshotsService;
 import io.sampo.grpc.services.UnimplementedMethods;
@@ -23,6 +24,7 @@ import io.sampo.proto.CollectionsGrpc;
 import io.sampo.proto.HealthGrpc;
 import io.sampo.proto.PointsGrpc;
 import io.sampo.proto.QdrantGrpc;
+import io.sampo.proto.QdrantOuterClass.HealthCheckReply;
 import io.sampo.proto.SnapshotsGrpc;
 import io.sampo.proto.StorageReadGrpc;
 import java.util.ArrayList;
@@ -69,22 +71,21 @@ public final class GrpcServer {
     var router =
         new GrpcRouter(
             methods(settings, api, ready),
-            settings.clientSecurity(),
             new GrpcHandlerDependencies(
                 system,
+                settings.clientSecurity(),
                 settings.maxMessageBytes(),
                 nanoClock,
                 responses,
                 new RequestPlaces(settings.maxCalls()),
                 settings.memory()));
-    var security = settings.clientSecurity();
     long headerBytes = settings.memory().limitBytes() / HEADER_MEMORY_DIVISOR;
     return new Http2Transport(
             system,
             headerBytes,
             new ConnectionAges(settings.maxConnectionAge()),
             router.compose(BearerScheme::normalize))
-        .bind(settings.host(), settings.port(), security.tls());
+        .bind(settings.host(), settings.port(), settings.clientSecurity().tls());
   }
 
   /** Returns a handler for every method of every service. */
@@ -96,14 +97,23 @@ public final class GrpcServer {
     var restricted = new TenantPointsApi(api.points(), api.collections());
     methods.addAll(new PointsService(api.collections(), restricted).methods());
     methods.addAll(new QueryService(restricted).methods());
-    if (settings.clientSecurity().reportsUsage()) {
-      methods.replaceAll(HardwareUsageInterceptor::of);
-    }
     methods.addAll(new SnapshotsService(api.snapshots()).methods());
-    methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));
+    methods.add(healthCheck(settings));
     methods.addAll(HealthService.methods(names, ready));
     methods.addAll(ReflectionService.methods(SERVICES));
     methods.addAll(UnimplementedMethods.methods(SERVICES, methods));
     return methods;
+  }
+
+  /** Returns the method of {@code qdrant.Qdrant}, which reports the server's name and version. */
+  private static GrpcMethod healthCheck(GrpcSettings settings) {
+    var reply =
+        HealthCheckReply.newBuilder()
+            .setTitle(settings.title())
+            .setVersion(settings.version())
+            .setCommit(settings.commit())
+            .build();
+    return GrpcMethod.unary(
+        RequiredAccess.OPEN, QdrantGrpc.getHealthCheckMethod(), _ -> completedFuture(reply));
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.http;
 
-import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
@@ -67,7 +66,7 @@ final class BodyBuffer {
     while (true) {
       if (size == maxBytes) {
         if (in.read() >= 0) {
-          throw overflow();
+          throw RequestErrorException.bodyOverflow(maxBytes);
         }
         return this;
       }
@@ -82,17 +81,13 @@ final class BodyBuffer {
 
   private void reserve(int length) {
     if (size + (long) length > maxBytes) {
-      throw overflow();
+      throw RequestErrorException.bodyOverflow(maxBytes);
     }
     if (size + length > bytes.length) {
       int doubled = (int) Math.min(maxBytes, Math.max(FIRST_BYTES, 2L * bytes.length));
       int capacity = Math.max(size + length, doubled);
       resize(capacity);
     }
-  }
-
-  private RequestErrorException overflow() {
-    return new RequestErrorException(new RequestError.BodyOverflow(maxBytes));
   }
 
   private void resize(int capacity) {

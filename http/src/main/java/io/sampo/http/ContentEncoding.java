@@ -2,7 +2,6 @@ package io.sampo.http;
 
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdInputStream;
-import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -87,7 +86,7 @@ enum ContentEncoding {
     try (var in = decoder(body)) {
       return to.append(in).bytes();
     } catch (IOException | MalformedInputException e) {
-      throw new RequestErrorException(new RequestError.CorruptEncoding(token()));
+      throw RequestErrorException.corruptEncoding(token());
     }
   }
 

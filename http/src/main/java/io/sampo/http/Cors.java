@@ -1,5 +1,7 @@
 package io.sampo.http;
 
+import static io.sampo.cluster.socket.Requests.header;
+
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -23,7 +25,7 @@ record Cors(boolean enabled) {
     if (!isPreflight(request)) {
       return allowed.addHeader(RawHeader.create("access-control-expose-headers", "*"));
     }
-    var headers = request.getHeader("access-control-request-headers").map(h -> h.value());
+    var headers = header(request, "access-control-request-headers");
     return allowed
         .addHeader(
             RawHeader.create(

@@ -1,10 +1,11 @@
 package io.sampo.http;
 
+import static io.sampo.cluster.socket.Requests.header;
+
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
@@ -20,7 +21,7 @@ record HeaderValue(String type, Map<String, String> parameters) {
     var parsed = request.entity().getContentType();
     if (parsed.equals(ContentTypes.APPLICATION_OCTET_STREAM)
         || parsed.equals(ContentTypes.NO_CONTENT_TYPE)) {
-      return parse(request.getHeader("content-type").map(HttpHeader::value).orElse(""));
+      return parse(header(request, "content-type").orElse(""));
     }
     return parse(parsed.mediaType().toString());
   }

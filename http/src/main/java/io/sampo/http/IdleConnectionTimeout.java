@@ -10,8 +10,7 @@ import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BidiShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.stage.AbstractInHandler;
-import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
@@ -66,9 +65,10 @@ final class IdleConnectionTimeout
 
     Logic() {
       super(shape());
-      setHandler(
+      setHandlers(
           fromClient,
-          new AbstractInHandler() {
+          toHandler,
+          new AbstractInOutHandler() {
             @Override
             public void onPush() {
               inFlight++;
@@ -80,10 +80,7 @@ final class IdleConnectionTimeout
             public void onUpstreamFinish() {
               complete(toHandler);
             }
-          });
-      setHandler(
-          toHandler,
-          new AbstractOutHandler() {
+
             @Override
             public void onPull() {
               pull(fromClient);
@@ -94,9 +91,10 @@ final class IdleConnectionTimeout
               cancel(fromClient, cause);
             }
           });
-      setHandler(
+      setHandlers(
           fromHandler,
-          new AbstractInHandler() {
+          toClient,
+          new AbstractInOutHandler() {
             @Override
             public void onPush() {
               inFlight--;
@@ -111,10 +109,7 @@ final class IdleConnectionTimeout
             public void onUpstreamFinish() {
               complete(toClient);
             }
-          });
-      setHandler(
-          toClient,
-          new AbstractOutHandler() {
+
             @Override
             public void onPull() {
               pull(fromHandler);

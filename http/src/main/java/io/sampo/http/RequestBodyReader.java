@@ -1,6 +1,7 @@
 package io.sampo.http;
 
-import io.sampo.http.error.RequestError;
+import static io.sampo.cluster.socket.Requests.header;
+
 import io.sampo.http.error.RequestErrorException;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.Reservation;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -43,8 +43,7 @@ final class RequestBodyReader {
   CompletableFuture<Void> admit(HttpRequest request, Reservation memory) {
     long length = request.entity().getContentLengthOption().orElse(0);
     if (length > maxBytes) {
-      return CompletableFuture.failedFuture(
-          new RequestErrorException(new RequestError.BodyTooLarge(length, maxBytes)));
+      return CompletableFuture.failedFuture(RequestErrorException.bodyTooLarge(length, maxBytes));
     }
     return memory.growAsync(2 * length + chunkAllowance(request));
   }
@@ -77,17 +76,15 @@ final class RequestBodyReader {
   static Throwable namingUnknownEncoding(HttpRequest request, Throwable failure) {
     var encoding = encodingOf(request);
     if (Futures.cause(failure) instanceof RequestErrorException error
-        && error.fault() instanceof RequestError.Malformed(var part, var reason)
-        && part == RequestError.Part.BODY
         && ContentEncoding.isUnknown(encoding)) {
       var note = " (content encoding `" + encoding + "` is ignored; use gzip, deflate, br or zstd)";
-      return new RequestErrorException(new RequestError.Malformed(part, reason + note));
+      return error.explainingMalformedBody(note);
     }
     return failure;
   }
 
   private static String encodingOf(HttpRequest request) {
-    return request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
+    return header(request, "content-encoding").orElse("");
   }
 
   private CompletionStage<byte[]> stream(HttpRequest request, Reservation memory) {
@@ -134,5 +131,15 @@ final class RequestBodyReader {
               memory.shrink(allowance);
               return null;
             });
+  }
+
+  /**
+   * Discards the body of an unauthorized request. A chunked body is not read at all, because
+   * buffering it would let an unauthorized client use the memory budget.
+   */
+  CompletionStage<?> discardUnadmitted(HttpRequest request) {
+    return request.entity().isChunked()
+        ? CompletableFuture.completedFuture(null)
+        : discard(request, Reservation.UNLIMITED);
   }
 }

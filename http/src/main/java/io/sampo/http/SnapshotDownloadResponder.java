@@ -1,17 +1,16 @@
 package io.sampo.http;
 
+import static io.sampo.cluster.socket.Requests.header;
+
 import io.sampo.cluster.api.backup.SnapshotsApi.Download;
 import java.io.InputStream;
 import java.math.BigInteger;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -30,10 +29,6 @@ final class SnapshotDownloadResponder {
   private static final Pattern ONE_RANGE =
       Pattern.compile("bytes=(?<first>\\d{0,30})-(?<last>\\d{0,30})", Pattern.CASE_INSENSITIVE);
 
-  private static final DateTimeFormatter HTTP_DATE =
-      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
-          .withZone(ZoneOffset.UTC);
-
   /** An HTTP byte range, with an exclusive end. It is empty if it cannot be satisfied. */
   private record Range(long start, long end) {}
 
@@ -51,7 +46,7 @@ final class SnapshotDownloadResponder {
       return with(response, size, download.content());
     }
     var tag = "\"%x-%x\"".formatted(size, stored.written().toEpochMilli());
-    var date = HTTP_DATE.format(stored.written());
+    var date = DateTime.create(stored.written().toEpochMilli()).toRfc1123DateTimeString();
     response =
         response
             .addHeader(RawHeader.create("accept-ranges", "bytes"))
@@ -75,10 +70,6 @@ final class SnapshotDownloadResponder {
         .addHeader(
             RawHeader.create(
                 "content-range", "bytes " + start + "-" + (start + length - 1) + "/" + size));
-  }
-
-  private static Optional<String> header(HttpRequest request, String name) {
-    return request.getHeader(name).map(HttpHeader::value);
   }
 
   private static Optional<Range> range(String header, long size) {

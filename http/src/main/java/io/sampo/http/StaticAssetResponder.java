@@ -1,5 +1,7 @@
 package io.sampo.http;
 
+import static io.sampo.cluster.socket.Requests.header;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +120,7 @@ final class StaticAssetResponder {
     var tag = "\"%x-%x\"".formatted(asset.sizeBytes(), asset.version());
     // The ETag is weak, because the compressed and uncompressed responses share it.
     var response = HttpResponse.create().addHeader(RawHeader.create("etag", "W/" + tag));
-    var cached = header(request, "if-none-match");
+    var cached = header(request, "if-none-match").orElse("");
     if (cached.contains(tag) || cached.equals("*")) {
       return response.withStatus(StatusCodes.NOT_MODIFIED);
     }
@@ -129,7 +131,7 @@ final class StaticAssetResponder {
       return response.withEntity(type, ByteString.emptyByteString());
     }
     boolean acceptsGzip =
-        ContentEncoding.accepted(header(request, "accept-encoding"))
+        ContentEncoding.accepted(header(request, "accept-encoding").orElse(""))
             .equals(Optional.of(ContentEncoding.GZIP));
     return acceptsGzip && type.mediaType().isCompressible()
         ? response
@@ -155,10 +157,6 @@ final class StaticAssetResponder {
       case "wasm" -> ContentTypes.parse("application/wasm");
       default -> Directives.defaultContentTypeResolver().resolve(name);
     };
-  }
-
-  private static String header(HttpRequest request, String name) {
-    return request.getHeader(name).map(HttpHeader::value).orElse("");
   }
 
   private static HttpResponse status(StatusCode status) {

@@ -5,7 +5,6 @@ import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.requests.RequestProfile;
-import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -45,17 +44,18 @@ public record Call<Q>(
     return (clock.getAsLong() - startedNanos) / 1e9;
   }
 
-  Call<Q> chargedTo(HardwareUsageCounter account) {
-    return with(message, context.chargedTo(account));
-  }
-
   /** Returns this call with its message replaced by {@code part}. */
   public <P> Call<P> withMessage(P part) {
-    return with(part, context);
-  }
-
-  private <P> Call<P> with(P part, RequestContext other) {
     return new Call<>(
-        part, collection, other, timeout, userAgent, missing, startedNanos, clock, audit, profile);
+        part,
+        collection,
+        context,
+        timeout,
+        userAgent,
+        missing,
+        startedNanos,
+        clock,
+        audit,
+        profile);
   }
 }

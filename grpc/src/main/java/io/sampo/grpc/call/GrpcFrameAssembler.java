@@ -1,13 +1,11 @@
 package io.sampo.grpc.call;
 
-import io.grpc.Status;
 import io.sampo.grpc.transport.Http2Transport;
 import io.sampo.storage.model.Reservation;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -88,15 +86,14 @@ final class GrpcFrameAssembler {
       throw new CompletionException(error);
     }
     if (frame == null) {
-      throw new GrpcServiceException(Status.INTERNAL.withDescription("Missing request message."));
+      throw GrpcFrameCodec.malformed("Missing request message.");
     }
     if (receivedBytes != frame.length) {
-      throw new GrpcServiceException(
-          Status.INTERNAL.withDescription(
-              "a frame of %d bytes was announced and %d came"
-                  .formatted(
-                      frame.length - GrpcFrameCodec.HEADER_BYTES,
-                      receivedBytes - GrpcFrameCodec.HEADER_BYTES)));
+      throw GrpcFrameCodec.malformed(
+          "a frame of %d bytes was announced and %d came"
+              .formatted(
+                  frame.length - GrpcFrameCodec.HEADER_BYTES,
+                  receivedBytes - GrpcFrameCodec.HEADER_BYTES));
     }
     return frame;
   }

@@ -55,9 +55,7 @@ final class GrpcFrameCodec {
       return ByteBuffer.wrap(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     }
     if (frame[0] != 1 || !gzip) {
-      throw new GrpcServiceException(
-          Status.INTERNAL.withDescription(
-              "the message is marked as compressed and no grpc-encoding was given"));
+      throw malformed("the message is marked as compressed and no grpc-encoding was given");
     }
     return ByteBuffer.wrap(inflate(frame, maxBytes, memory));
   }
@@ -83,8 +81,7 @@ final class GrpcFrameCodec {
       }
       return size == message.length ? message : Arrays.copyOf(message, size);
     } catch (ZipException | EOFException e) {
-      throw new GrpcServiceException(
-          Status.INTERNAL.withDescription("the message is not valid gzip: " + e.getMessage()));
+      throw malformed("the message is not valid gzip: " + e.getMessage());
     }
   }
 
@@ -92,6 +89,10 @@ final class GrpcFrameCodec {
   static CodedInputStream reader(ByteBuffer message) {
     return CodedInputStream.newInstance(
         message.array(), message.arrayOffset() + message.position(), message.remaining());
+  }
+
+  static GrpcServiceException malformed(String text) {
+    return new GrpcServiceException(Status.INTERNAL.withDescription(text));
   }
 
   static GrpcServiceException tooLarge(int maxBytes) {

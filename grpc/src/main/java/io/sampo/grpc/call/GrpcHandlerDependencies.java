@@ -1,5 +1,6 @@
 package io.sampo.grpc.call;
 
+import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.places.RequestPlaces;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.error.GrpcStatusMapper;
@@ -33,6 +34,7 @@ import org.apache.pekko.util.ByteString;
  */
 public record GrpcHandlerDependencies(
     ActorSystem<?> system,
+    ClientSecuritySettings security,
     int maxMessageBytes,
     LongSupplier clock,
     ResponseMetricsRecorder responses,

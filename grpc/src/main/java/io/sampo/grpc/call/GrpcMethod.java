@@ -1,8 +1,6 @@
 package io.sampo.grpc.call;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
@@ -11,7 +9,6 @@ import io.sampo.cluster.api.access.RequiredAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -31,7 +28,6 @@ public sealed interface GrpcMethod {
    *
    * @param prototype the default instance of the request type, or {@code null} if the request is
    *     not decoded
-   * @param collection extracts the collection name from a request, if it has one
    */
   record Unary<Q, A extends MessageLite>(
       String name,
@@ -39,7 +35,6 @@ public sealed interface GrpcMethod {
       @Nullable MessageLite prototype,
       Decoder<Q> decoder,
       @Nullable FastPath<Q> fastPath,
-      Function<Q, Optional<String>> collection,
       Function<Call<Q>, CompletionStage<A>> handler)
       implements GrpcMethod {}
 
@@ -82,26 +77,6 @@ public sealed interface GrpcMethod {
     @SuppressWarnings("unchecked") // the parser of a message of type Q reads messages of type Q
     var parser = (Parser<Q>) prototype.getParserForType();
     return new Unary<>(
-        descriptor.getFullMethodName(),
-        access,
-        prototype,
-        parser::parseFrom,
-        null,
-        GrpcMethod::collection,
-        handler);
-  }
-
-  /**
-   * Returns the {@code collection_name} field, if the message has one. The field is looked up per
-   * request so that descriptors are not initialized at startup.
-   */
-  private static Optional<String> collection(MessageLite message) {
-    if (!(message instanceof Message known)) {
-      return Optional.empty();
-    }
-    var field = known.getDescriptorForType().findFieldByName("collection_name");
-    return field == null || field.getJavaType() != JavaType.STRING || field.isRepeated()
-        ? Optional.empty()
-        : Optional.of((String) known.getField(field));
+        descriptor.getFullMethodName(), access, prototype, parser::parseFrom, null, handler);
   }
 }

@@ -4,37 +4,34 @@ import static io.sampo.cluster.socket.Requests.clientOf;
 import static io.sampo.cluster.socket.Requests.headersOf;
 
 import io.grpc.Status;
+import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.AuthResult;
-import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.access.Grant;
+import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.access.Rights;
+import io.sampo.grpc.call.GrpcCallHandler.Caller;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.grpc.GrpcServiceException;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates a request and dispatches it to the gRPC method of its path. */
 public final class GrpcRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
-  private final Map<String, RegisteredMethod> methods = new HashMap<>();
-  private final ClientSecuritySettings security;
+  private static final Caller ANYONE = new Caller(Grant.OPEN, RequestAudit.NONE, null);
+
+  private final Map<String, GrpcCallHandler> handlers = new HashMap<>();
   private final GrpcHandlerDependencies context;
 
-  private record RegisteredMethod(RequiredAccess access, GrpcCallHandler endpoint) {}
-
-  public GrpcRouter(
-      List<GrpcMethod> methods, ClientSecuritySettings security, GrpcHandlerDependencies context) {
-    this.security = security;
+  public GrpcRouter(List<GrpcMethod> methods, GrpcHandlerDependencies context) {
     this.context = context;
     for (var method : methods) {
-      var served = new RegisteredMethod(method.access(), endpoint(method));
-      if (this.methods.put("/" + method.name(), served) != null) {
+      if (handlers.put("/" + method.name(), endpoint(method)) != null) {
         throw new IllegalArgumentException("duplicate gRPC method: " + method.name());
       }
     }
@@ -42,44 +39,47 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
 
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) {
-    String path = request.getUri().path();
-    var method = methods.get(path);
-    boolean isOpen = method != null && method.access() == RequiredAccess.OPEN;
+    var handler = handlers.get(request.getUri().path());
+    boolean isOpen = handler != null && handler.method().access() == RequiredAccess.OPEN;
+    var security = context.security();
     var refusal = security.keyless().refusal(clientOf(request), headersOf(request), isOpen);
     if (refusal.isPresent()) {
-      var result = new AuthResult.Rejected(refusal.get());
-      return route(method, CallAudit.begin(request, security, result), result);
+      return route(handler, request, new AuthResult.Rejected(refusal.get()));
     }
-    if (method != null && isOpen) {
-      return dispatch(method, request, Grant.OPEN);
+    if (handler != null && isOpen) {
+      return dispatch(handler, request, ANYONE);
     }
+
     return security
-        .authenticate(
-            request.getHeader("api-key").map(HttpHeader::value),
-            request.getHeader("authorization").map(HttpHeader::value))
-        .thenCompose(result -> route(method, CallAudit.begin(request, security, result), result));
+        .authenticate(headersOf(request))
+        .thenCompose(result -> route(handler, request, result));
   }
 
   private CompletionStage<HttpResponse> route(
-      @Nullable RegisteredMethod method, HttpRequest request, AuthResult result) {
+      @Nullable GrpcCallHandler handler, HttpRequest request, AuthResult result) {
+    var audit = RequestAudit.begin(context.security(), result, () -> describe(request));
     return switch (result) {
-      case AuthResult.Unauthenticated(var text) -> fail(request, Status.UNAUTHENTICATED, text);
-      case AuthResult.Rejected(var text) -> fail(request, Status.PERMISSION_DENIED, text);
-      case AuthResult.LookupFailed(var failure) -> fail(request, failure);
-      case AuthResult.Authenticated(var rights, var subject) ->
-          method == null
-              ? fail(request, Status.UNIMPLEMENTED, "there is no method " + request.getUri().path())
-              : dispatch(
-                  method, CallInference.withSubject(request, subject), grant(request, rights));
+      case AuthResult.Unauthenticated(var text) ->
+          fail(request, audit, Status.UNAUTHENTICATED, text);
+      case AuthResult.Rejected(var text) -> fail(request, audit, Status.PERMISSION_DENIED, text);
+      case AuthResult.LookupFailed(var failure) -> fail(request, audit, failure);
+      case AuthResult.Authenticated(var rights, var subject) -> {
+        if (handler == null) {
+          yield fail(
+              request,
+              audit,
+              Status.UNIMPLEMENTED,
+              "there is no method " + request.getUri().path());
+        }
+        var grant = context.security().grant(rights, headersOf(request), context.clock());
+        yield dispatch(handler, request, new Caller(grant, audit, subject));
+      }
     };
   }
 
-  private Grant grant(HttpRequest request, Rights rights) {
-    return security.grant(
-        rights,
-        request.getHeader("api-key").map(HttpHeader::value),
-        request.getHeader("authorization").map(HttpHeader::value),
-        context.clock());
+  private static AuditEvent.Request describe(HttpRequest request) {
+    var path = request.getUri().path();
+    return new AuditEvent.Request(path, path, Optional.of(clientOf(request)), headersOf(request));
   }
 
   /**
@@ -87,20 +87,21 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
    * unsupported encoding, builds the error response.
    */
   private CompletionStage<HttpResponse> dispatch(
-      RegisteredMethod method, HttpRequest request, Grant grant) {
-    return method
-        .endpoint()
-        .handle(request, grant)
-        .exceptionallyCompose(failure -> fail(request, failure));
+      GrpcCallHandler handler, HttpRequest request, Caller caller) {
+    return handler
+        .handle(request, caller)
+        .exceptionallyCompose(failure -> fail(request, caller.audit(), failure));
   }
 
-  private CompletionStage<HttpResponse> fail(HttpRequest request, Status status, String text) {
-    return fail(request, new GrpcServiceException(status.withDescription(text)));
+  private CompletionStage<HttpResponse> fail(
+      HttpRequest request, RequestAudit audit, Status status, String text) {
+    return fail(request, audit, new GrpcServiceException(status.withDescription(text)));
   }
 
-  private CompletionStage<HttpResponse> fail(HttpRequest request, Throwable failure) {
+  private CompletionStage<HttpResponse> fail(
+      HttpRequest request, RequestAudit audit, Throwable failure) {
     var response = GrpcHandlerDependencies.errorResponse(failure);
-    CallAudit.of(request).finish(null, GrpcHandlerDependencies.status(response));
+    audit.finish(null, GrpcHandlerDependencies.status(response));
     return UnreadRequestBodyDiscarder.discard(request, context).thenApply(_ -> response);
   }
 

@@ -19,7 +19,7 @@ final class ProtobufRequestLogAbbreviator {
 
   /** Returns a JSON object with the field names of the {@code .proto} files. */
   static String of(Object request) {
-    if (request instanceof RequestWithDecodedPoints partly) {
+    if (request instanceof DecodedUpsertRequest partly) {
       var root = new ProtobufRequestLogAbbreviator().object(partly.rest(), 0);
       if (!partly.decoded().isEmpty()) {
         root.put("points", "<" + partly.decoded().size() + " points>");

@@ -29,13 +29,13 @@ record StreamingCallHandler<Q, A extends MessageLite>(
   private static final int MAX_MESSAGE_BYTES = RequiredAccess.MAX_OPEN_REQUEST_BYTES;
 
   @Override
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Grant grant) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Caller caller) {
     return GrpcMarshalling.<HttpResponse>negotiated(
             request,
             (reader, writer) ->
                 CompletableFuture.completedFuture(
                     GrpcMarshalling.marshalStream(
-                        responses(request, reader, grant),
+                        responses(request, reader, caller.grant()),
                         new ResponseSerializer<>(),
                         writer,
                         context.system(),

@@ -5,14 +5,15 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.places.Holder;
 import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.places.TooBusyException;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.RequestProfiler;
+import io.sampo.cluster.socket.Requests;
 import io.sampo.cluster.socket.ResponseMemoryReleaser;
 import io.sampo.grpc.transport.Cancellation;
 import io.sampo.storage.memory.AllocationTracker;
@@ -71,50 +72,165 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
   }
 
   @Override
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Grant grant) {
+  public GrpcMethod method() {
+    return method;
+  }
+
+  @Override
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Caller caller) {
     return GrpcMarshalling.<HttpResponse>negotiated(
-            request, (reader, writer) -> handle(request, grant, reader, writer))
+            request, (reader, writer) -> new Exchange(request, caller).respond(reader, writer))
         .orElseGet(() -> context.notGrpc(request));
   }
 
-  private CompletionStage<HttpResponse> handle(
-      HttpRequest request, Grant grant, GrpcProtocolReader reader, GrpcProtocolWriter writer) {
-    long startedNanos = context.clock().getAsLong();
-    // A health check whose message is still on its way may stall, so it needs a place until then.
-    boolean isExempt = method.access() == RequiredAccess.OPEN && request.entity().isStrict();
-    var memory = (isExempt ? EXEMPT : context.memory()).open(MemoryBudget.Use.REQUEST);
-    var receiver = new GrpcFrameAssembler(maxMessageBytes, memory);
-    // A cancelled call keeps its place until its work is done.
-    var place = isExempt ? Place.NONE : takePlace(grant, receiver);
-    boolean gzipIn = reader.messageEncoding().name().equals(GZIP);
-    boolean gzipOut = writer.messageEncoding().name().equals(GZIP);
-    var decoded = then(receive(request, receiver), frame -> decode(frame, gzipIn, memory));
-    return then(
-            decoded,
-            message ->
-                handle(
-                    request,
-                    call(message, request, grant.rights(), startedNanos, memory, place),
-                    grant,
-                    gzipOut))
-        .exceptionally(failure -> failed(request, failure, startedNanos, null))
-        .thenApply(response -> releasing(response, memory, grant))
-        .whenComplete((_, _) -> place.close());
+  /** One call, from the arrival of its headers to its response. */
+  private final class Exchange {
+    private final long startedNanos = context.clock().getAsLong();
+    private final HttpRequest request;
+    private final Caller caller;
+    private final Grant grant;
+
+    Exchange(HttpRequest request, Caller caller) {
+      this.request = request;
+      this.caller = caller;
+      grant = caller.grant();
+    }
+
+    CompletionStage<HttpResponse> respond(GrpcProtocolReader reader, GrpcProtocolWriter writer) {
+      // A health check whose message is still on its way may stall, so it needs a place until then.
+      boolean isExempt = method.access() == RequiredAccess.OPEN && request.entity().isStrict();
+      var memory = (isExempt ? EXEMPT : context.memory()).open(MemoryBudget.Use.REQUEST);
+      var receiver = new GrpcFrameAssembler(maxMessageBytes, memory);
+      // A cancelled call keeps its place until its work is done.
+      var place = isExempt ? Place.NONE : takePlace(receiver);
+      boolean gzipIn = reader.messageEncoding().name().equals(GZIP);
+      boolean gzipOut = writer.messageEncoding().name().equals(GZIP);
+
+      var decoded = then(receive(request, receiver), frame -> decode(frame, gzipIn, memory));
+      return then(decoded, message -> run(message, memory, place, gzipOut))
+          .exceptionally(failure -> failed(failure, null))
+          .thenApply(response -> releasing(response, memory, grant))
+          .whenComplete((_, _) -> place.close());
+    }
+
+    /**
+     * Takes a place before the collection is known. Health checks have an account of their own.
+     * Without a place, the call fails once it has been read.
+     */
+    private Place takePlace(GrpcFrameAssembler receiver) {
+      try {
+        var account = method.access() == RequiredAccess.OPEN ? path : null;
+        return context.places().take(Holder.of(grant, account));
+      } catch (TooBusyException e) {
+        receiver.reject(e);
+        return Place.NONE;
+      }
+    }
+
+    /** Runs the call and encodes its result or error. The returned stage never fails. */
+    private CompletionStage<HttpResponse> run(
+        Q message, Reservation memory, Place place, boolean gzip) {
+      var collection = collectionOf(message);
+      var call = call(message, collection, memory, place);
+      var built =
+          then(grant.confirm(), _ -> serve(call, collection))
+              .thenApply(
+                  result -> response(UsageReporter.withUsage(result, call.context()), gzip, call));
+      return (method.access().changes() ? built : grant.confirmAfter(built))
+          .thenApply(response -> {
+            record(Status.Code.OK.value(), collection);
+            return response;
+          })
+          .exceptionally(failure -> failed(failure, collection));
+    }
+
+    private Call<Q> call(Q message, @Nullable String collection, Reservation memory, Place place) {
+      Function<String, @Nullable String> header =
+          name -> Requests.header(request, name).orElse(null);
+      var rights = grant.rights();
+      var headers = RequestHeaders.of(header);
+      boolean isPartial = method.access() == RequiredAccess.READ_SCOPED && headers.allowsPartial();
+      var explain = header.apply(RequestProfiler.EXPLAIN_HEADER);
+      var profile = context.responses().profiler().begin(path, collection, rights, explain, header);
+      var usage = context.security().newAccount();
+      var inference =
+          InferenceContext.of(
+              caller.subject(),
+              request.getHeaders(),
+              HttpHeader::lowercaseName,
+              HttpHeader::value,
+              memory);
+
+      return new Call<>(
+          message,
+          Objects.requireNonNullElse(collection, ""),
+          new RequestContext(rights, headers, memory, usage, profile.root(), inference, place),
+          GrpcTimeoutHeader.of(request),
+          header.apply("user-agent"),
+          isPartial ? new MissingShards() : null,
+          startedNanos,
+          context.clock(),
+          caller.audit(),
+          profile);
+    }
+
+    private CompletionStage<A> serve(Call<Q> call, @Nullable String collection) {
+      var rejection = call.rights().rejection(method.access(), collection);
+      if (rejection.isPresent()) {
+        throw RejectedException.forbidden(rejection.get());
+      }
+      if (method.access() == RequiredAccess.OPEN) {
+        call.context().place().close();
+      } else {
+        call.context().place().moveTo(Holder.of(grant, collection));
+      }
+
+      long start = context.clock().getAsLong();
+      return method
+          .handler()
+          .apply(call)
+          .whenComplete((_, failure) -> {
+            long nanos = context.clock().getAsLong() - start;
+            call.profile()
+                .finish(nanos, failure, call.message(), ProtobufRequestLogAbbreviator::of);
+          });
+    }
+
+    private HttpResponse failed(Throwable failure, @Nullable String collection) {
+      var response = GrpcHandlerDependencies.errorResponse(failure);
+      caller.audit().fail(failure);
+      record(GrpcHandlerDependencies.status(response), collection);
+      return response;
+    }
+
+    private void record(int status, @Nullable String collection) {
+      caller.audit().finish(collection, status);
+      int counted = isAbandoned(status) ? Status.Code.CANCELLED.value() : status;
+      long nanos = context.clock().getAsLong() - startedNanos;
+      context
+          .responses()
+          .record(path, counted, nanos, status == Status.Code.OK.value(), collection);
+    }
+
+    /** Returns whether the client gave up on a call that had no error other than its deadline. */
+    private boolean isAbandoned(int status) {
+      return (status == Status.Code.OK.value() || status == Status.Code.DEADLINE_EXCEEDED.value())
+          && request.getAttribute(Cancellation.KEY).filter(Cancellation::isCancelled).isPresent();
+    }
   }
 
   /**
-   * Takes a place before the collection is known. Health checks have an account of their own.
-   * Without a place, the call fails once it has been read.
+   * Returns the {@code collection_name} field, if the message has one. The field is looked up per
+   * request so that descriptors are not initialized at startup.
    */
-  private Place takePlace(Grant grant, GrpcFrameAssembler receiver) {
-    try {
-      return context
-          .places()
-          .take(Holder.of(grant, method.access() == RequiredAccess.OPEN ? path : null));
-    } catch (TooBusyException e) {
-      receiver.reject(e);
-      return Place.NONE;
+  private static @Nullable String collectionOf(Object request) {
+    if (!(request instanceof Message message)) {
+      return request instanceof DecodedUpsertRequest upsert
+          ? upsert.rest().getCollectionName()
+          : null;
     }
+    var field = message.getDescriptorForType().findFieldByName("collection_name");
+    return field != null && message.getField(field) instanceof String name ? name : null;
   }
 
   /**
@@ -126,72 +242,6 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     return stage.toCompletableFuture().isDone()
         ? stage.thenCompose(next)
         : stage.thenComposeAsync(next, context.executor());
-  }
-
-  /** Runs the call and encodes its result or error. The returned stage never fails. */
-  private CompletionStage<HttpResponse> handle(
-      HttpRequest request, Call<Q> call, Grant grant, boolean gzip) {
-    var collection = method.collection().apply(call.message()).orElse(null);
-    var built =
-        then(grant.confirm(), _ -> serve(call, grant, collection))
-            .thenApply(message ->
-                response(CallInference.withUsage(message, call.context().inference()), gzip, call));
-    return (method.access().changes() ? built : grant.confirmAfter(built))
-        .thenApply(response -> {
-          record(request, Status.Code.OK.value(), call.startedNanos(), collection);
-          return response;
-        })
-        .exceptionally(failure -> failed(request, failure, call.startedNanos(), collection));
-  }
-
-  private CompletionStage<A> serve(Call<Q> call, Grant grant, @Nullable String collection) {
-    var rejection = call.rights().rejection(method.access(), collection);
-    if (rejection.isPresent()) {
-      throw RejectedException.forbidden(rejection.get());
-    }
-    if (method.access() == RequiredAccess.OPEN) {
-      call.context().place().close();
-    } else {
-      call.context().place().moveTo(Holder.of(grant, collection));
-    }
-    long start = context.clock().getAsLong();
-    return method
-        .handler()
-        .apply(call)
-        .whenComplete((_, failure) ->
-            call.profile()
-                .finish(
-                    context.clock().getAsLong() - start,
-                    failure,
-                    call.message(),
-                    ProtobufRequestLogAbbreviator::of));
-  }
-
-  private HttpResponse failed(
-      HttpRequest request, Throwable failure, long startedNanos, @Nullable String collection) {
-    var response = GrpcHandlerDependencies.errorResponse(failure);
-    CallAudit.of(request).fail(failure);
-    record(request, GrpcHandlerDependencies.status(response), startedNanos, collection);
-    return response;
-  }
-
-  private void record(
-      HttpRequest request, int status, long startedNanos, @Nullable String collection) {
-    CallAudit.of(request).finish(collection, status);
-    context
-        .responses()
-        .record(
-            path,
-            isAbandoned(request, status) ? Status.Code.CANCELLED.value() : status,
-            context.clock().getAsLong() - startedNanos,
-            status == Status.Code.OK.value(),
-            collection);
-  }
-
-  /** Returns whether the client gave up on a call that had no error other than its deadline. */
-  private static boolean isAbandoned(HttpRequest request, int status) {
-    return (status == Status.Code.OK.value() || status == Status.Code.DEADLINE_EXCEEDED.value())
-        && request.getAttribute(Cancellation.KEY).filter(Cancellation::isCancelled).isPresent();
   }
 
   private CompletionStage<byte[]> receive(HttpRequest request, GrpcFrameAssembler receiver) {
@@ -264,47 +314,6 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  private Call<Q> call(
-      Q message,
-      HttpRequest request,
-      Rights rights,
-      long startedNanos,
-      Reservation memory,
-      Place place) {
-    Function<String, @Nullable String> header = name -> header(request, name);
-    var timeout = GrpcTimeoutHeader.of(request);
-    var headers = RequestHeaders.of(header);
-    boolean isPartial = method.access() == RequiredAccess.READ_SCOPED && headers.allowsPartial();
-    var collection = method.collection().apply(message).orElse(null);
-    var profile =
-        context
-            .responses()
-            .profiler()
-            .begin(path, collection, rights, header.apply(RequestProfiler.EXPLAIN_HEADER), header);
-    return new Call<>(
-        message,
-        Objects.requireNonNullElse(collection, ""),
-        new RequestContext(
-            rights,
-            headers,
-            memory,
-            null,
-            profile.root(),
-            CallInference.of(request, memory),
-            place),
-        timeout,
-        header.apply("user-agent"),
-        isPartial ? new MissingShards() : null,
-        startedNanos,
-        context.clock(),
-        CallAudit.of(request),
-        profile);
-  }
-
-  private static @Nullable String header(HttpRequest request, String name) {
-    return request.getHeader(name).map(HttpHeader::value).orElse(null);
   }
 
   private static HttpResponse response(MessageLite message, boolean gzip, Call<?> call) {

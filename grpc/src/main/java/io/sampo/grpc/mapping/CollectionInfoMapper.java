@@ -1,8 +1,9 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
+import static io.sampo.grpc.mapping.ProtoFields.set;
 
 import com.google.protobuf.Timestamp;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.collections.Alias;
 import io.sampo.proto.Collections;
 import io.sampo.storage.model.CollectionInfo;
@@ -10,7 +11,7 @@ import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 
-/** Maps collection info and aliases to response messages. */
+/** Maps collection info, cluster info and aliases to response messages. */
 public final class CollectionInfoMapper {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final int NANOS_PER_MICRO = 1000;
@@ -100,5 +101,36 @@ public final class CollectionInfoMapper {
         .setAliasName(alias.name())
         .setCollectionName(alias.collection())
         .build();
+  }
+
+  /** Maps a collection's replicas, transfers and resharding. */
+  public static Collections.CollectionClusterInfoResponse cluster(
+      CollectionClusterInfo collection, double seconds) {
+    var result =
+        Collections.CollectionClusterInfoResponse.newBuilder()
+            .setPeerId(collection.self().value())
+            .setShardCount(collection.shardCount())
+            .setTime(seconds);
+    for (var shard : collection.local()) {
+      var local =
+          result.addLocalShardsBuilder().setShardId(shard.shard()).setPointsCount(shard.points());
+      ProtoFields.put(local, "state", shard.state());
+      ProtoFields.put(local, "shard_key", shard.key());
+    }
+    for (var shard : collection.remote()) {
+      var remote =
+          result.addRemoteShardsBuilder().setShardId(shard.shard()).setPeerId(shard.peer().value());
+      ProtoFields.put(remote, "state", shard.state());
+      ProtoFields.put(remote, "shard_key", shard.key());
+    }
+    for (var transfer : collection.transfers()) {
+      ProtoFields.write(
+          transfer, result.addShardTransfersBuilder(), "number", "to_shard_id", "method");
+    }
+    if (collection.resharding() != null) {
+      ProtoFields.write(
+          collection.resharding(), result.addReshardingOperationsBuilder(), "uuid", "shard_ids");
+    }
+    return result.build();
   }
 }

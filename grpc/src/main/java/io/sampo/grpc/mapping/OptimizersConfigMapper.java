@@ -23,8 +23,7 @@ final class OptimizersConfigMapper {
     if (optimizers.hasMaxOptimizationThreads()) {
       var threads = optimizers.getMaxOptimizationThreads();
       return switch (threads.getVariantCase()) {
-        case VALUE ->
-            new OptimizationThreads.Fixed(OptionalProtoFieldMapper.saturated(threads.getValue()));
+        case VALUE -> new OptimizationThreads.Fixed(ProtoFields.saturated(threads.getValue()));
         case SETTING -> new OptimizationThreads.Auto();
         case VARIANT_NOT_SET ->
             throw new InvalidArgumentException("Malformed max_optimization_threads");
@@ -32,7 +31,7 @@ final class OptimizersConfigMapper {
     }
     return optimizers.hasDeprecatedMaxOptimizationThreads()
         ? new OptimizationThreads.Fixed(
-            OptionalProtoFieldMapper.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
+            ProtoFields.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
         : null;
   }
 

@@ -5,6 +5,8 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * RescoringStrategy} is {@code BY_SHARD}.
  */
 final class ProtoEnums {
+  /** The constant of each value that has one, since point requests read enums too. */
+  private static final Map<EnumValueDescriptor, Object> CONSTANTS = new ConcurrentHashMap<>();
+
   private ProtoEnums() {}
 
   /** Returns the value's constant, or {@code null} for the default datatype. Rejects all others. */
@@ -20,6 +25,10 @@ final class ProtoEnums {
     if (value.equals(Collections.Datatype.Default.getValueDescriptor())) {
       return null;
     }
+    return type.cast(CONSTANTS.computeIfAbsent(value, _ -> find(value, type)));
+  }
+
+  private static Object find(EnumValueDescriptor value, Class<?> type) {
     for (var constant : type.getEnumConstants()) {
       if (matches((Enum<?>) constant, value)) {
         return constant;
@@ -51,9 +60,12 @@ final class ProtoEnums {
   private static String errorText(EnumValueDescriptor value) {
     int number = value.getNumber();
     return switch (value.getType().getName()) {
+      case "BatchErrorMode", "Fusion", "RecommendStrategy" ->
+          "unknown " + value.getType().getName() + " value " + number;
       case "BinaryQuantizationEncoding" -> "Unknown encoding: " + number;
       case "CompressionRatio" -> "Unknown compression ratio: " + number;
       case "Datatype" -> "Malformed datatype parameter: " + number;
+      case "Direction" -> "Malformed order_by direction: " + number;
       case "Distance" ->
           "Malformed distance parameter: " + (number == 0 ? value.getName() : number);
       case "FieldType" -> "cannot convert field_type";
@@ -61,6 +73,7 @@ final class ProtoEnums {
       case "IndexingEffort" -> "Malformed indexing effort";
       case "Memory" -> "Malformed memory parameter: " + number;
       case "Modifier" -> "Malformed modifier parameter: " + number;
+      case "ReadConsistencyType" -> "invalid read consistency type value " + number;
       case "ReplicaState" -> "Malformed replica state: " + number;
       case "RescoringStrategy" -> "Malformed rescoring strategy";
       case "Setting" -> "Unknown query encoding: " + number;
@@ -68,6 +81,8 @@ final class ProtoEnums {
       case "ShardingMethod" -> "Malformed sharding method: " + number;
       case "TokenizerType" -> "unknown tokenizer type";
       case "TurboQuantBitSize" -> "Unknown bits: " + number;
+      case "UpdateMode" -> "unknown UpdateMode value";
+      case "WriteOrderingType" -> "invalid write ordering type value " + number;
       default -> "Unknown " + value.getType().getName() + " value " + number;
     };
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,12 @@ public final class ProtoFields {
     return Objects.requireNonNullElse(getIfDeclared(message, name, Integer.class), otherwise);
   }
 
+  /** Reads an enum field. If it is unset, that is its first value. */
+  static <E> E constant(Message message, String name, Class<E> type) {
+    var value = (EnumValueDescriptor) message.getField(field(message, name));
+    return Objects.requireNonNull(ProtoEnums.constant(value, type), name);
+  }
+
   /** Reads a repeated field. */
   static <T> List<T> list(Message message, String name, Class<T> element) {
     return ((List<?>) message.getField(field(message, name))).stream().map(element::cast).toList();
@@ -122,9 +129,9 @@ public final class ProtoFields {
 
   private static Number capped(long unsigned, Class<?> type) {
     if (type == Long.class) {
-      return OptionalProtoFieldMapper.saturated(unsigned);
+      return saturated(unsigned);
     }
-    return RequestOptionsMapper.count(unsigned);
+    return (int) Math.min(saturated(unsigned), Integer.MAX_VALUE);
   }
 
   /** Sets a field, unless the value is {@code null}. */
@@ -177,5 +184,17 @@ public final class ProtoFields {
   private static Map<String, FieldDescriptor> byName(Descriptor type) {
     return type.getFields().stream()
         .collect(Collectors.toMap(FieldDescriptor::getName, field -> field));
+  }
+
+  /** Calls the setter unless the value is {@code null}. */
+  static <T> void set(@Nullable T value, Consumer<? super T> setter) {
+    if (value != null) {
+      setter.accept(value);
+    }
+  }
+
+  /** Caps a uint64 at {@code Long.MAX_VALUE}, as the REST API does. */
+  static long saturated(long unsigned) {
+    return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 }

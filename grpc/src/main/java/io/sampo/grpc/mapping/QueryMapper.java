@@ -65,13 +65,7 @@ public final class QueryMapper {
   public static QueryBatchRequest batch(Points.QueryBatchPoints batch) {
     return new QueryBatchRequest(
         batch.getQueryPointsList().stream().map(QueryMapper::query).toList(),
-        switch (batch.getOnError()) {
-          case FailBatch -> QueryBatchRequest.OnError.FAIL_BATCH;
-          case FailQuery -> QueryBatchRequest.OnError.FAIL_QUERY;
-          case UNRECOGNIZED ->
-              throw new InvalidArgumentException(
-                  "unknown BatchErrorMode value " + batch.getOnErrorValue());
-        });
+        ProtoFields.constant(batch, "on_error", QueryBatchRequest.OnError.class));
   }
 
   /** Maps a legacy {@code Search} request to a nearest-neighbor query. */
@@ -85,7 +79,8 @@ public final class QueryMapper {
     var positive = examples(m.getPositiveList(), m.getPositiveVectorsList());
     var negative = examples(m.getNegativeList(), m.getNegativeVectorsList());
     var query =
-        new Query.Recommend(positive, negative, strategy(m.getStrategy(), m.getStrategyValue()));
+        new Query.Recommend(
+            positive, negative, ProtoFields.constant(m, "strategy", Query.Strategy.class));
     return request(m, List.of(), query, m.getUsing(), false);
   }
 
@@ -177,15 +172,7 @@ public final class QueryMapper {
               context(query.getDiscover().getContext()));
       case CONTEXT -> new Query.Context(context(query.getContext()));
       case ORDER_BY -> new Query.Ordered(orderBy(query.getOrderBy()));
-      case FUSION ->
-          new Query.Fuse(
-              switch (query.getFusion()) {
-                case RRF -> Query.Fusion.RRF;
-                case DBSF -> Query.Fusion.DBSF;
-                case UNRECOGNIZED ->
-                    throw new InvalidArgumentException(
-                        "unknown Fusion value " + query.getFusionValue());
-              });
+      case FUSION -> new Query.Fuse(ProtoFields.constant(query, "fusion", Query.Fusion.class));
       case RRF ->
           new Query.Rrf(
               query.getRrf().hasK() ? Integer.toUnsignedLong(query.getRrf().getK()) : null,
@@ -230,17 +217,7 @@ public final class QueryMapper {
     return new Query.Recommend(
         VectorMapper.inputs(recommend.getPositiveList()),
         VectorMapper.inputs(recommend.getNegativeList()),
-        strategy(recommend.getStrategy(), recommend.getStrategyValue()));
-  }
-
-  private static Query.Strategy strategy(Points.RecommendStrategy strategy, int number) {
-    return switch (strategy) {
-      case AverageVector -> Query.Strategy.AVERAGE_VECTOR;
-      case BestScore -> Query.Strategy.BEST_SCORE;
-      case SumScores -> Query.Strategy.SUM_SCORES;
-      case UNRECOGNIZED ->
-          throw new InvalidArgumentException("unknown RecommendStrategy value " + number);
-    };
+        ProtoFields.constant(recommend, "strategy", Query.Strategy.class));
   }
 
   private static List<Query.ContextPair> context(Points.ContextInput context) {
@@ -269,13 +246,7 @@ public final class QueryMapper {
   static OrderBy orderBy(Points.OrderBy orderBy) {
     return new OrderBy(
         JsonPathMapper.path(orderBy.getKey()),
-        switch (orderBy.getDirection()) {
-          case Asc -> OrderBy.Direction.ASC;
-          case Desc -> OrderBy.Direction.DESC;
-          case UNRECOGNIZED ->
-              throw new InvalidArgumentException(
-                  "Malformed order_by direction: " + orderBy.getDirectionValue());
-        },
+        ProtoFields.constant(orderBy, "direction", OrderBy.Direction.class),
         orderBy.hasStartFrom() ? startFrom(orderBy.getStartFrom()) : null);
   }
 

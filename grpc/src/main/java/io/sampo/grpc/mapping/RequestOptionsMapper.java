@@ -27,13 +27,9 @@ public final class RequestOptionsMapper {
     var deadline = call.timeout();
     var shorter =
         limit == null || (deadline != null && deadline.compareTo(limit) < 0) ? deadline : limit;
-    var consistency = ProtoFields.field(request, "read_consistency");
+    var given = ProtoFields.get(request, "read_consistency", Points.ReadConsistency.class);
     return call.context()
-        .beginRead(
-            request.hasField(consistency)
-                ? consistency((Points.ReadConsistency) request.getField(consistency))
-                : null,
-            shorter)
+        .beginRead(given == null ? null : consistency(given), shorter)
         .partial(call.missing());
   }
 
@@ -46,15 +42,7 @@ public final class RequestOptionsMapper {
         yield new Consistency.Factor(consistency.getFactor());
       }
       case TYPE ->
-          new Consistency.Level(
-              switch (consistency.getType()) {
-                case All -> Consistency.Name.ALL;
-                case Majority -> Consistency.Name.MAJORITY;
-                case Quorum -> Consistency.Name.QUORUM;
-                case UNRECOGNIZED ->
-                    throw new InvalidArgumentException(
-                        "invalid read consistency type value " + consistency.getTypeValue());
-              });
+          new Consistency.Level(ProtoFields.constant(consistency, "type", Consistency.Name.class));
       case VALUE_NOT_SET -> throw new InvalidArgumentException("invalid read consistency message");
     };
   }
@@ -70,14 +58,7 @@ public final class RequestOptionsMapper {
     return call.context()
         .beginWrite(
             (boolean) request.getField(ProtoFields.field(request, "wait")),
-            switch (ordering.getType()) {
-              case Weak -> Ordering.WEAK;
-              case Medium -> Ordering.MEDIUM;
-              case Strong -> Ordering.STRONG;
-              case UNRECOGNIZED ->
-                  throw new InvalidArgumentException(
-                      "invalid write ordering type value " + ordering.getTypeValue());
-            },
+            ProtoFields.constant(ordering, "type", Ordering.class),
             timeout(request));
   }
 
@@ -85,12 +66,5 @@ public final class RequestOptionsMapper {
   public static @Nullable Duration timeout(Message request) {
     var seconds = ProtoFields.get(request, "timeout", Integer.class);
     return seconds == null ? null : Duration.ofSeconds(seconds);
-  }
-
-  /** Caps a uint64 count at {@code Integer.MAX_VALUE}. */
-  static int count(long unsigned) {
-    return Long.compareUnsigned(unsigned, Integer.MAX_VALUE) > 0
-        ? Integer.MAX_VALUE
-        : (int) unsigned;
   }
 }

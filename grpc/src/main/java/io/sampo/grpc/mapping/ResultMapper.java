@@ -1,5 +1,7 @@
 package io.sampo.grpc.mapping;
 
+import static io.sampo.grpc.mapping.ProtoFields.set;
+
 import io.sampo.cluster.api.points.QueryError;
 import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ScrollPage;
@@ -24,9 +26,8 @@ public final class ResultMapper {
     if (record.vectors() != null) {
       result.setVectors(VectorMapper.output(record.vectors(), form));
     }
-    OptionalProtoFieldMapper.set(
-        record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
-    OptionalProtoFieldMapper.set(record.orderValue(), value -> result.setOrderValue(order(value)));
+    set(record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    set(record.orderValue(), value -> result.setOrderValue(order(value)));
     return result.build();
   }
 
@@ -47,9 +48,8 @@ public final class ResultMapper {
     if (hit.vectors() != null) {
       result.setVectors(VectorMapper.output(hit.vectors(), form));
     }
-    OptionalProtoFieldMapper.set(
-        hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
-    OptionalProtoFieldMapper.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
+    set(hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    set(hit.orderValue(), value -> result.setOrderValue(order(value)));
     if (hit.prefetch() != null) {
       hit.prefetch().forEach(prefetch -> result.addPrefetch(prefetch(prefetch)));
     }
@@ -64,7 +64,7 @@ public final class ResultMapper {
     return batch.stream()
         .map(query -> {
           var result = Points.BatchResult.newBuilder().addAllResult(hits(query.hits(), form));
-          OptionalProtoFieldMapper.set(query.error(), error -> result.setError(error(error)));
+          set(query.error(), error -> result.setError(error(error)));
           return result.build();
         })
         .toList();
@@ -80,7 +80,7 @@ public final class ResultMapper {
                   case NOT_FOUND -> Points.QueryBatchErrorCode.NotFound;
                   case BAD_REQUEST -> Points.QueryBatchErrorCode.BadRequest;
                 });
-    OptionalProtoFieldMapper.set(error.point(), id -> result.setPointId(PointIdMapper.id(id)));
+    set(error.point(), id -> result.setPointId(PointIdMapper.id(id)));
     return result.build();
   }
 
@@ -104,8 +104,7 @@ public final class ResultMapper {
 
   public static Points.ScrollResponse.Builder page(ScrollPage page, VectorOutputFormat form) {
     var result = Points.ScrollResponse.newBuilder().addAllResult(records(page.points(), form));
-    OptionalProtoFieldMapper.set(
-        page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
+    set(page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
     return result;
   }
 
@@ -118,8 +117,8 @@ public final class ResultMapper {
                   case COMPLETED -> Points.UpdateStatus.Completed;
                   case WAIT_TIMEOUT -> Points.UpdateStatus.WaitTimeout;
                 });
-    OptionalProtoFieldMapper.set(update.operationId(), result::setOperationId);
-    OptionalProtoFieldMapper.set(update.changed(), result::setChanged);
+    set(update.operationId(), result::setOperationId);
+    set(update.changed(), result::setChanged);
     return result.build();
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
+import static io.sampo.grpc.mapping.ProtoFields.set;
 
 import com.google.protobuf.Message;
 import io.sampo.proto.Collections;

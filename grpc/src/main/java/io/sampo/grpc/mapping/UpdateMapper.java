@@ -1,6 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import com.google.protobuf.Message;
+import io.sampo.grpc.call.DecodedUpsertRequest;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Filter;
@@ -23,12 +24,12 @@ public final class UpdateMapper {
 
   public static UpdateRequest upsert(DecodedUpsertRequest request) {
     var m = request.rest();
-    var points = request.decoded().isEmpty() ? points(m.getPointsList()) : request.decoded();
-    return upsert(m, points, m.getUpdateMode());
+    return upsert(m, request.decoded().isEmpty() ? points(m.getPointsList()) : request.decoded());
   }
 
-  private static UpdateRequest upsert(Message m, List<Point> points, Points.UpdateMode mode) {
-    return new UpdateRequest.Upsert(points, mode(mode), updateFilter(m), ShardKeyMapper.of(m));
+  private static UpdateRequest upsert(Message m, List<Point> points) {
+    var mode = ProtoFields.constant(m, "update_mode", UpdateMode.class);
+    return new UpdateRequest.Upsert(points, mode, updateFilter(m), ShardKeyMapper.of(m));
   }
 
   private static List<Point> points(List<Points.PointStruct> points) {
@@ -43,15 +44,6 @@ public final class UpdateMapper {
         PointIdMapper.id(point.getId()),
         VectorMapper.byName(point.getVectors()),
         JsonValueMapper.payload(point.getPayloadMap()));
-  }
-
-  private static UpdateMode mode(Points.UpdateMode mode) {
-    return switch (mode) {
-      case Upsert -> UpdateMode.UPSERT;
-      case InsertOnly -> UpdateMode.INSERT_ONLY;
-      case UpdateOnly -> UpdateMode.UPDATE_ONLY;
-      case UNRECOGNIZED -> throw new InvalidArgumentException("unknown UpdateMode value");
-    };
   }
 
   public static UpdateRequest delete(Message m) {
@@ -121,10 +113,7 @@ public final class UpdateMapper {
   @SuppressWarnings("deprecation") // older clients still send the two deprecated operations
   private static UpdateRequest operation(Points.PointsUpdateOperation operation) {
     return switch (operation.getOperationCase()) {
-      case UPSERT -> {
-        var upsert = operation.getUpsert();
-        yield upsert(upsert, points(upsert.getPointsList()), upsert.getUpdateMode());
-      }
+      case UPSERT -> upsert(operation.getUpsert(), points(operation.getUpsert().getPointsList()));
       case DELETE_POINTS -> delete(operation.getDeletePoints());
       case SET_PAYLOAD -> setPayload(operation.getSetPayload());
       case OVERWRITE_PAYLOAD -> overwritePayload(operation.getOverwritePayload());

@@ -5,6 +5,7 @@ import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
 import com.google.protobuf.CodedInputStream;
+import io.sampo.grpc.call.DecodedUpsertRequest;
 import io.sampo.proto.Common;
 import io.sampo.proto.JsonWithInt;
 import io.sampo.proto.JsonWithInt.Value;

@@ -89,15 +89,12 @@ public final class VectorMapper {
   }
 
   private static VectorValue dense(DenseVector vector) {
-    return new VectorValue.Dense(floats(vector));
-  }
 
-  private static float[] floats(DenseVector vector) {
     float[] values = new float[vector.getDataCount()];
     for (int i = 0; i < values.length; i++) {
       values[i] = vector.getData(i);
     }
-    return values;
+    return new VectorValue.Dense(values);
   }
 
   /** Returns the query vector of a legacy search: sparse if it has indices, otherwise dense. */

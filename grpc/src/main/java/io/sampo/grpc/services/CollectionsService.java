@@ -14,7 +14,6 @@ import io.sampo.cluster.api.collections.Alias;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
-import io.sampo.grpc.mapping.ClusterInfoMapper;
 import io.sampo.grpc.mapping.CollectionInfoMapper;
 import io.sampo.grpc.mapping.CollectionRequestMapper;
 import io.sampo.grpc.mapping.CollectionRequestValidator;
@@ -131,7 +130,7 @@ public record CollectionsService(CollectionsApi collections, ClusterApi cluster)
   private CompletionStage<Collections.CollectionClusterInfoResponse> clusterInfo(Call<?> call) {
     return cluster
         .collection(collectionName(call))
-        .thenApply(info -> ClusterInfoMapper.collection(info, call.seconds()));
+        .thenApply(info -> CollectionInfoMapper.cluster(info, call.seconds()));
   }
 
   private CompletionStage<Boolean> createShardKey(

@@ -11,9 +11,9 @@ import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.grpc.call.Call;
+import io.sampo.grpc.call.DecodedUpsertRequest;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.CollectionRequestValidator;
-import io.sampo.grpc.mapping.DecodedUpsertRequest;
 import io.sampo.grpc.mapping.JsonPathMapper;
 import io.sampo.grpc.mapping.PayloadIndexMapper;
 import io.sampo.grpc.mapping.PointRequestValidator;
@@ -30,7 +30,6 @@ import io.sampo.proto.PointsGrpc;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -49,7 +48,6 @@ public record PointsService(CollectionsApi collections, PointsApi points) {
             Points.UpsertPoints.getDefaultInstance(),
             DecodedUpsertRequest::parse,
             UpsertDecoder::tryDecode,
-            upsert -> Optional.of(upsert.rest().getCollectionName()),
             this::upsert),
         update(PointsGrpc.getDeleteMethod(), UpdateMapper::delete),
         update(PointsGrpc.getUpdateVectorsMethod(), UpdateMapper::updateVectors),

@@ -6,11 +6,8 @@ import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -29,15 +26,12 @@ public final class UnimplementedMethods {
   public static List<GrpcMethod> methods(
       List<ServiceDescriptor> services, List<GrpcMethod> served) {
     Set<String> names = served.stream().map(GrpcMethod::name).collect(Collectors.toSet());
-    var result = new ArrayList<GrpcMethod>();
-    for (var service : services) {
-      for (MethodDescriptor<?, ?> method : service.getMethods()) {
-        if (!names.contains(method.getFullMethodName())) {
-          result.add(rejected(method.getFullMethodName()));
-        }
-      }
-    }
-    return result;
+    return services.stream()
+        .flatMap(service -> service.getMethods().stream())
+        .map(MethodDescriptor::getFullMethodName)
+        .filter(name -> !names.contains(name))
+        .map(UnimplementedMethods::rejected)
+        .toList();
   }
 
   private static GrpcMethod rejected(String name) {
@@ -47,11 +41,6 @@ public final class UnimplementedMethods {
         null,
         _ -> name,
         null,
-        _ -> Optional.empty(),
-        _ -> rejection(new Rejection.NotImplemented(name)));
-  }
-
-  static <A> CompletionStage<A> rejection(Rejection rejection) {
-    return RejectedException.failed(rejection);
+        _ -> RejectedException.failed(new Rejection.NotImplemented(name)));
   }
 }

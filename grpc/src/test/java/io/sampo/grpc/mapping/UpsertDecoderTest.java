@@ -7,6 +7,7 @@ import io.qdrant.client.PointIdFactory;
 import io.qdrant.client.ValueFactory;
 import io.qdrant.client.grpc.JsonWithInt;
 import io.qdrant.client.grpc.Points;
+import io.sampo.grpc.call.DecodedUpsertRequest;
 import io.sampo.storage.model.VectorValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.sampo.http.error;
 
 import io.sampo.cluster.api.places.TooBusyException;
+import io.sampo.http.error.RequestErrorException.Part;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.OutageException;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP error response. All errors are mapped to status codes here.
+ * An HTTP error response. All failures are mapped to one here.
  *
  * @param retryAfterSeconds value of the {@code Retry-After} header of a 429 or 503, if known
  */
@@ -37,7 +38,8 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
   public static ErrorResponse of(Throwable failure) {
     return switch (failure) {
       case RejectedException rejected -> of(rejected.rejection());
-      case RequestErrorException faulty -> of(faulty.fault());
+      case RequestErrorException faulty ->
+          new ErrorResponse(faulty.status(), faulty.text(), OptionalLong.empty());
       case TooBusyException busy ->
           new ErrorResponse(503, String.valueOf(busy.getMessage()), OptionalLong.of(1));
       case StorageException storage when storage.isDiskFull() -> of(storage.failure().rejection());
@@ -48,7 +50,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
       case StreamIdleTimeoutException _ ->
           new ErrorResponse(408, "The rest of the body did not come", OptionalLong.empty());
       case EntityStreamException broken ->
-          of(new RequestError.Malformed(RequestError.Part.BODY, broken.info().summary()));
+          of(RequestErrorException.malformed(Part.BODY, broken.info().summary()));
       case StreamTcpException _ ->
           of(new Rejection.BadRequest("the connection closed before the end of the body"));
       case ServerTerminationDeadlineReached _ ->
@@ -64,18 +66,6 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
         yield of(new Rejection.Internal(failure.toString()));
       }
     };
-  }
-
-  public static ErrorResponse of(RequestError fault) {
-    int status =
-        switch (fault) {
-          case RequestError.Malformed _, RequestError.BodyTooLarge _, RequestError.BodyOverflow _ ->
-              400;
-          case RequestError.BodyWithoutKey _ -> 413;
-          case RequestError.CorruptEncoding _ -> 415;
-          case RequestError.Invalid _ -> 422;
-        };
-    return new ErrorResponse(status, fault.text(), OptionalLong.empty());
   }
 
   public static ErrorResponse of(Rejection rejection) {

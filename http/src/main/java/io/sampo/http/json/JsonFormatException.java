@@ -50,17 +50,13 @@ public final class JsonFormatException extends RuntimeException {
 
   /** Returns a copy with the field name prepended to the path. */
   public JsonFormatException inMember(String name) {
-    return in(name);
+    var joined = path.isEmpty() || path.startsWith("[") ? name + path : name + "." + path;
+    return new JsonFormatException(what, joined, isDefinite);
   }
 
   /** Returns a copy with the array index prepended to the path. */
   public JsonFormatException inElement(int index) {
-    return in("[" + index + "]");
-  }
-
-  private JsonFormatException in(String step) {
-    var joined = path.isEmpty() || path.startsWith("[") ? step + path : step + "." + path;
-    return new JsonFormatException(what, joined, isDefinite);
+    return inMember("[" + index + "]");
   }
 
   @Override

@@ -141,14 +141,7 @@ public final class JsonObjectAccessor {
 
   /** Reads an optional object field with arbitrary values. */
   public @Nullable Map<String, @Nullable Object> values(String name) {
-    var value = ask(name);
-    if (value == null || value.isNull()) {
-      return null;
-    }
-    if (value instanceof Json.Obj map) {
-      return map.toMap();
-    }
-    throw value.typeMismatch("a map").inMember(name);
+    return optional(name, JsonValueConverters::values);
   }
 
   /** Throws if the object repeats a field, or has any other than the given ones. */

@@ -89,6 +89,14 @@ public final class JsonReader {
     enter('{');
   }
 
+  /** Like {@link #beginObject}, but another value is a type error that names the struct. */
+  public void beginStruct(String struct) {
+    if (peek() != Kind.OBJECT) {
+      throw value().typeMismatch("struct " + struct);
+    }
+    beginObject();
+  }
+
   /** Returns the name of the next field, or leaves the object and returns {@code null}. */
   public @Nullable String nextName() {
     if (!more('}')) {

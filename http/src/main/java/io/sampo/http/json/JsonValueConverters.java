@@ -1,9 +1,11 @@
 package io.sampo.http.json;
 
+import io.sampo.storage.model.JsonPath;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Converts JSON values to plain Java values. A wrong type throws {@link JsonFormatException}. */
 public final class JsonValueConverters {
@@ -19,6 +21,12 @@ public final class JsonValueConverters {
   @FunctionalInterface
   public interface Validating<T> {
     T read(Json json, FieldValidationContext at);
+  }
+
+  /** Converts a value directly from the parser, without a tree. */
+  @FunctionalInterface
+  public interface StreamParser<T> {
+    T read(JsonReader in, FieldValidationContext at);
   }
 
   /** Converts one element of a JSON array. */
@@ -130,6 +138,14 @@ public final class JsonValueConverters {
     throw json.typeMismatch("a map");
   }
 
+  /** Reads an object with arbitrary values. */
+  public static Map<String, @Nullable Object> values(Json json) {
+    if (json instanceof Json.Obj object) {
+      return object.toMap();
+    }
+    throw json.typeMismatch("a map");
+  }
+
   public static <T> List<T> list(Json json, Converter<T> reader) {
     return list(json, (element, _) -> reader.read(element));
   }
@@ -171,13 +187,8 @@ public final class JsonValueConverters {
   public static <T> Map<String, T> map(Json json, Converter<T> reader) {
     var map = new LinkedHashMap<String, T>();
     object(json)
-        .forEach((name, value) -> {
-          try {
-            map.put(name, reader.read(value));
-          } catch (JsonFormatException e) {
-            throw e.inMember(name);
-          }
-        });
+        .forEach((name, value) ->
+            map.put(name, JsonFormatException.readMember(name, () -> reader.read(value))));
     return map;
   }
 
@@ -236,5 +247,12 @@ public final class JsonValueConverters {
 
   private static JsonFormatException outOfRange(Json json, String expected) {
     return new JsonFormatException("invalid value: " + json.describe() + ", expected " + expected);
+  }
+
+  /** Reads the path of a payload field. */
+  public static JsonPath path(Json json) {
+    var text = text(json);
+    return JsonPath.parse(text)
+        .orElseThrow(() -> JsonFormatException.definite(JsonPath.describeInvalid(text)));
   }
 }

@@ -8,7 +8,7 @@ import static io.sampo.http.routes.RestResponseFactory.result;
 
 import io.sampo.cluster.api.collections.DeletionsApi;
 import io.sampo.cluster.api.validation.ValidationErrors;
-import io.sampo.http.error.RequestError.Part;
+import io.sampo.http.error.RequestErrorException.Part;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

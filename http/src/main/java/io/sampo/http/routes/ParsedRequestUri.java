@@ -1,11 +1,12 @@
 package io.sampo.http.routes;
 
-import java.io.ByteArrayOutputStream;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A parsed request target. Repeated and trailing slashes are ignored, and the path is split before
@@ -13,6 +14,7 @@ import java.util.Map;
  */
 public record ParsedRequestUri(List<String> segments, Map<String, String> query) {
   private static final String SCHEME_END = "://";
+  private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
   public ParsedRequestUri {
     segments = List.copyOf(segments);
@@ -42,7 +44,7 @@ public record ParsedRequestUri(List<String> segments, Map<String, String> query)
     var segments = new ArrayList<String>();
     for (var segment : path.split("/")) {
       if (!segment.isEmpty()) {
-        segments.add(decode(segment, false));
+        segments.add(decode(segment.replace("+", "%2B")));
       }
     }
     return segments;
@@ -55,39 +57,15 @@ public record ParsedRequestUri(List<String> segments, Map<String, String> query)
         int equals = pair.indexOf('=');
         var name = equals < 0 ? pair : pair.substring(0, equals);
         var value = equals < 0 ? "" : pair.substring(equals + 1);
-        query.put(decode(name, true), decode(value, true));
+        query.put(decode(name), decode(value));
       }
     }
     return query;
   }
 
-  private static String decode(String text, boolean plusIsSpace) {
-    if (text.indexOf('%') < 0 && !(plusIsSpace && text.indexOf('+') >= 0)) {
-      return text;
-    }
-    var bytes = new ByteArrayOutputStream(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      int code = c == '%' ? hexPair(text, i + 1) : -1;
-      if (code >= 0) {
-        bytes.write(code);
-        i += 2;
-      } else if (plusIsSpace && c == '+') {
-        bytes.write(' ');
-      } else {
-        bytes.writeBytes(Character.toString(c).getBytes(StandardCharsets.UTF_8));
-      }
-    }
-    return bytes.toString(StandardCharsets.UTF_8);
-  }
-
-  /** Parses the two hex digits at index {@code at} as a byte, or returns -1 if they are invalid. */
-  private static int hexPair(String text, int at) {
-    if (at + 2 > text.length()) {
-      return -1;
-    }
-    int high = Character.digit(text.charAt(at), 16);
-    int low = Character.digit(text.charAt(at + 1), 16);
-    return high < 0 || low < 0 ? -1 : high * 16 + low;
+  /** Decodes escapes, and reads a plus as a space. A percent sign that begins no escape stays. */
+  private static String decode(String text) {
+    var escaped = text.indexOf('%') < 0 ? text : STRAY_PERCENT.matcher(text).replaceAll("%25");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }
 }

@@ -14,6 +14,7 @@ import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.http.json.JsonValueConverters.StreamParser;
 import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.http.json.request.AggregationRequestReader;
 import io.sampo.http.json.request.LegacySearchReader;
@@ -27,6 +28,7 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -85,7 +87,7 @@ public record PointRoutes(PointsApi points) {
         legacyBatch("/discover/batch", LegacySearchReader::discover));
   }
 
-  private Route update(String method, String path, PointUpdateRequestReader.Parser form) {
+  private Route update(String method, String path, StreamParser<UpdateRequest> form) {
     return Route.withBody(
         CHANGE_POINTS,
         method,
@@ -93,7 +95,7 @@ public record PointRoutes(PointsApi points) {
         call -> {
           var collection = collection(call);
           var options = RequestParamParser.updateOptions(call);
-          var request = RequestBodyParser.stream(call, form::read);
+          var request = RequestBodyParser.stream(call, form);
           call.audit().add(request);
           return later(points.update(collection, request, options), PointJsonWriter::result);
         });

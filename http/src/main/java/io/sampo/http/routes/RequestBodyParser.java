@@ -1,14 +1,13 @@
 package io.sampo.http.routes;
 
-import io.sampo.http.error.RequestError;
-import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.error.RequestErrorException.Part;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
-import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.JsonValueConverters.Converter;
+import io.sampo.http.json.JsonValueConverters.StreamParser;
 import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.http.json.UnreadMembers;
 import io.sampo.storage.model.RejectedException;
@@ -21,12 +20,6 @@ import java.util.Map;
  */
 final class RequestBodyParser {
   private RequestBodyParser() {}
-
-  /** Converts a body directly from the parser, without a tree. */
-  @FunctionalInterface
-  interface StreamParser<T> {
-    T read(JsonReader in, FieldValidationContext at);
-  }
 
   /** Parses the body into a tree, and converts that. */
   static <T> T body(RestCall call, Converter<T> form) {
@@ -56,7 +49,7 @@ final class RequestBodyParser {
     try {
       members.forEach((name, value) -> UnreadMembers.IN_EDIT.check(name, value, List.of()));
     } catch (JsonFormatException e) {
-      throw new RequestErrorException(new RequestError.Malformed(Part.BODY, e.text()));
+      throw RequestErrorException.malformed(Part.BODY, e.text());
     }
   }
 
@@ -68,7 +61,7 @@ final class RequestBodyParser {
       request = form.read(in, at);
       in.end();
     } catch (JsonFormatException e) {
-      throw new RequestErrorException(new RequestError.Malformed(Part.BODY, e.text()));
+      throw RequestErrorException.malformed(Part.BODY, e.text());
     }
     RequestParamParser.reject(Part.BODY, at.violations());
     at.rejection()

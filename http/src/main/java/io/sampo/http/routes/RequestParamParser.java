@@ -1,5 +1,7 @@
 package io.sampo.http.routes;
 
+import static io.sampo.http.error.RequestErrorException.malformed;
+
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.ReadOptions;
@@ -7,9 +9,8 @@ import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.cluster.api.validation.ValidationRule;
-import io.sampo.http.error.RequestError;
-import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.error.RequestErrorException.Part;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
@@ -237,16 +238,12 @@ final class RequestParamParser {
   /** Throws if there are validation errors. */
   static void reject(Part part, ValidationErrors violations) {
     if (!violations.isEmpty()) {
-      throw new RequestErrorException(new RequestError.Invalid(part, violations));
+      throw RequestErrorException.invalid(part, violations);
     }
   }
 
   /** The parameter's name follows Qdrant's message, which clients may match. */
   private static RequestErrorException badParameter(String name, String reason) {
     return malformed(Part.QUERY, reason + " (parameter `" + name + "`)");
-  }
-
-  private static RequestErrorException malformed(Part part, String reason) {
-    return new RequestErrorException(new RequestError.Malformed(part, reason));
   }
 }

@@ -19,7 +19,6 @@ import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.http.error.ErrorResponse;
-import io.sampo.http.json.request.PartialSnapshotRequestReader;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,13 +147,13 @@ public record SnapshotRoutes(SnapshotsApi snapshots) {
 
   private CompletionStage<RestResponse> passOthers(RestCall call) {
     return snapshots
-        .createTemporary(ofShard(call), body(call, PartialSnapshotRequestReader::manifest))
+        .createTemporary(ofShard(call), body(call, SnapshotRecoveryRequestReader::manifest))
         .thenApply(made ->
             made.<RestResponse>map(RestResponse.File::new).orElseGet(RestResponse.Unchanged::new));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var source = body(call, PartialSnapshotRequestReader::source);
+    var source = body(call, SnapshotRecoveryRequestReader::source);
     return awaited(
         call,
         () ->

@@ -22,6 +22,11 @@ public final class Requests {
 
   /** Returns a lookup of the request's headers by lower-case name. */
   public static Function<String, Optional<String>> headersOf(HttpRequest request) {
-    return name -> request.getHeader(name).map(HttpHeader::value);
+    return name -> header(request, name);
+  }
+
+  /** Returns the value of a header by its lower-case name. */
+  public static Optional<String> header(HttpRequest request, String name) {
+    return request.getHeader(name).map(HttpHeader::value);
   }
 }

@@ -26,7 +26,7 @@ public final class AggregationRequestReader {
   public static FacetRequest facet(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "FacetRequest");
     var place = at.member("facet_request");
-    var key = fields.required("key", PayloadPathParser::path);
+    var key = fields.required("key", JsonValueConverters::path);
     int limit = QueryReader.limit(fields, place);
     var filter = QueryReader.filter(fields, place);
     fields.or("exact", JsonValueConverters::bool, false);
@@ -65,7 +65,7 @@ public final class AggregationRequestReader {
       FieldValidationContext at,
       boolean sizesRequired,
       QueryRequest query) {
-    var groupBy = fields.required("group_by", PayloadPathParser::path);
+    var groupBy = fields.required("group_by", JsonValueConverters::path);
     if (sizesRequired) {
       fields.required("limit", JsonValueConverters::smallCount);
       fields.required("group_size", JsonValueConverters::smallCount);

@@ -62,7 +62,7 @@ final class ExpressionReader {
       return new Expression.Datetime(fields.required("datetime", JsonValueConverters::text));
     }
     if (fields.has("datetime_key")) {
-      return new Expression.DatetimeKey(fields.required("datetime_key", PayloadPathParser::path));
+      return new Expression.DatetimeKey(fields.required("datetime_key", JsonValueConverters::path));
     }
     return new Expression.Test(FilterReader.condition(json, at));
   }
@@ -92,7 +92,7 @@ final class ExpressionReader {
     return new Expression.GeoDistance(
         fields.required(
             "origin", origin -> GeoReader.point(JsonObjectAccessor.of(origin, "GeoPoint"))),
-        fields.required("to", PayloadPathParser::path));
+        fields.required("to", JsonValueConverters::path));
   }
 
   private static Expression decay(Kind kind, Json json, FieldValidationContext at) {

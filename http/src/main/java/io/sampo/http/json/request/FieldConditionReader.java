@@ -43,14 +43,14 @@ final class FieldConditionReader {
   private FieldConditionReader() {}
 
   static Condition read(JsonObjectAccessor fields, FieldValidationContext at) {
-    var key = fields.onlySet(FIELDS).required("key", PayloadPathParser::path);
+    var key = fields.onlySet(FIELDS).required("key", JsonValueConverters::path);
     var range = fields.optional("range", FieldConditionReader::range);
     var condition =
         new Condition.Field(
             key,
             fields.optional("match", FieldConditionReader::match),
-            range instanceof AnyRange.Numbers(var numbers) ? numbers : null,
-            range instanceof AnyRange.DatetimeBounds(var moments) ? moments : null,
+            range instanceof Range numbers ? numbers : null,
+            range instanceof DatetimeRange moments ? moments : null,
             fields.optional("geo_bounding_box", GeoReader::box),
             fields.optional("geo_radius", GeoReader::radius),
             fields.optional("geo_polygon", GeoReader::polygon),
@@ -128,34 +128,26 @@ final class FieldConditionReader {
     return new LinkedHashSet<>(JsonValueConverters.list(json, JsonValueConverters::text));
   }
 
-  private sealed interface AnyRange {
-    record Numbers(Range range) implements AnyRange {}
-
-    record DatetimeBounds(DatetimeRange range) implements AnyRange {}
-  }
-
-  /** Reads a range. If any bound is a string, all bounds are read as datetimes. */
-  private static AnyRange range(Json json) {
+  /** Reads a {@link Range}, or a {@link DatetimeRange} if any bound is a string. */
+  private static Record range(Json json) {
     var fields = JsonObjectAccessor.of(json, "Range").onlySet(BOUNDS);
     Map<String, Json> members = JsonValueConverters.object(json);
     boolean moments = BOUNDS.stream().anyMatch(name -> members.get(name) instanceof Json.Text);
     return moments
-        ? new AnyRange.DatetimeBounds(
-            new DatetimeRange(
-                fields.optional("lt", FieldConditionReader::datetime),
-                fields.optional("gt", FieldConditionReader::datetime),
-                fields.optional("gte", FieldConditionReader::datetime),
-                fields.optional("lte", FieldConditionReader::datetime)))
+        ? new DatetimeRange(
+            fields.optional("lt", FieldConditionReader::datetime),
+            fields.optional("gt", FieldConditionReader::datetime),
+            fields.optional("gte", FieldConditionReader::datetime),
+            fields.optional("lte", FieldConditionReader::datetime))
         : union(
             "RangeInterface",
             json,
             _ ->
-                new AnyRange.Numbers(
-                    NumberRange.exactly(
-                        fields.optional("lt", FieldConditionReader::number),
-                        fields.optional("gt", FieldConditionReader::number),
-                        fields.optional("gte", FieldConditionReader::number),
-                        fields.optional("lte", FieldConditionReader::number))));
+                NumberRange.exactly(
+                    fields.optional("lt", FieldConditionReader::number),
+                    fields.optional("gt", FieldConditionReader::number),
+                    fields.optional("gte", FieldConditionReader::number),
+                    fields.optional("lte", FieldConditionReader::number)));
   }
 
   /** Reads a number without rounding an integer. */

@@ -37,7 +37,7 @@ public final class FieldSchemaReader {
     var fields =
         JsonObjectAccessor.of(json, "CreateFieldIndex").alias("field_schema", "field_type");
     return new NewIndex(
-        fields.required("field_name", PayloadPathParser::path),
+        fields.required("field_name", JsonValueConverters::path),
         fields.optional(
             "field_schema",
             schema ->
@@ -82,7 +82,7 @@ public final class FieldSchemaReader {
             range,
             optional(principal, fields, "is_principal", JsonValueConverters::bool),
             type == FieldType.TEXT ? text(fields) : null,
-            fields.optional("nested", array -> PayloadPathParser.path(array).each().text())));
+            fields.optional("nested", array -> JsonValueConverters.path(array).each().text())));
   }
 
   private static <T> @Nullable T optional(

@@ -84,7 +84,7 @@ public final class FilterReader {
   private static JsonPath key(Json json) {
     return JsonObjectAccessor.of(json, "PayloadField")
         .onlySet("key")
-        .required("key", PayloadPathParser::path);
+        .required("key", JsonValueConverters::path);
   }
 
   private static Condition slice(Json json, FieldValidationContext at) {
@@ -103,7 +103,7 @@ public final class FilterReader {
   private static Condition nested(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Nested").onlySet("key", "filter");
     return new Condition.Nested(
-        fields.required("key", PayloadPathParser::path),
+        fields.required("key", JsonValueConverters::path),
         fields.required("filter", at, FilterReader::filter));
   }
 }

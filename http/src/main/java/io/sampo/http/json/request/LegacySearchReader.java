@@ -26,7 +26,7 @@ public final class LegacySearchReader {
   public static QueryRequest search(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SearchRequest");
     var place = at.member("search_request");
-    var vector = fields.required("vector", place, LegacySearchReader::namedVector);
+    var vector = vector(fields, place);
     return request(fields, place, new Query.Nearest(vector.input, null), vector.name);
   }
 

@@ -43,7 +43,7 @@ final class PayloadVectorSelectorReader {
   }
 
   private static List<JsonPath> paths(Json json) {
-    return JsonValueConverters.list(json, PayloadPathParser::path);
+    return JsonValueConverters.list(json, JsonValueConverters::path);
   }
 
   /** Reads {@code with_vector}. The default is no vectors. */

@@ -6,11 +6,11 @@ import static io.sampo.http.json.JsonValueConverters.union;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.JsonValueConverters.StreamParser;
 import io.sampo.http.json.UnreadMembers;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -24,6 +24,7 @@ import io.sampo.storage.payload.Payloads;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,48 +33,35 @@ import org.jspecify.annotations.Nullable;
 public final class PointUpdateRequestReader {
   private static final String NO_TARGET = "Either list of point ids or filter must be provided";
 
-  /** Parses one type of update request. */
-  @FunctionalInterface
-  public interface Parser {
-    UpdateRequest read(JsonReader in, FieldValidationContext at);
-  }
-
-  /** The operations of a batch update, named like their JSON keys. */
-  private enum Operation {
-    UPSERT(PointUpdateRequestReader::upsert),
-    DELETE(PointUpdateRequestReader::delete),
-    SET_PAYLOAD(PointUpdateRequestReader::setPayload),
-    OVERWRITE_PAYLOAD(PointUpdateRequestReader::overwritePayload),
-    DELETE_PAYLOAD(PointUpdateRequestReader::deletePayload),
-    CLEAR_PAYLOAD(PointUpdateRequestReader::clearPayload),
-    UPDATE_VECTORS(PointUpdateRequestReader::updateVectors),
-    DELETE_VECTORS(PointUpdateRequestReader::deleteVectors);
-
-    private final Parser parser;
-
-    Operation(Parser parser) {
-      this.parser = parser;
-    }
-
-    static @Nullable Operation named(String key) {
-      for (var operation : values()) {
-        if (JsonEnumNames.of(operation).equals(key)) {
-          return operation;
-        }
-      }
-      return null;
-    }
-  }
+  /** The operations of a batch update, by their JSON keys. */
+  private static final Map<String, StreamParser<UpdateRequest>> OPERATIONS =
+      Map.of(
+          "upsert",
+          PointUpdateRequestReader::upsert,
+          "delete",
+          PointUpdateRequestReader::delete,
+          "set_payload",
+          PointUpdateRequestReader::setPayload,
+          "overwrite_payload",
+          PointUpdateRequestReader::overwritePayload,
+          "delete_payload",
+          PointUpdateRequestReader::deletePayload,
+          "clear_payload",
+          PointUpdateRequestReader::clearPayload,
+          "update_vectors",
+          PointUpdateRequestReader::updateVectors,
+          "delete_vectors",
+          PointUpdateRequestReader::deleteVectors);
 
   private PointUpdateRequestReader() {}
 
   /** Reads an upsert, given as a list of points or as a columnar batch. */
   public static UpdateRequest upsert(JsonReader in, FieldValidationContext at) {
-    return UpsertRequestReader.upsert(in, at);
+    return new UpsertRequestReader(in, at).upsert();
   }
 
   public static UpdateRequest updateVectors(JsonReader in, FieldValidationContext at) {
-    return UpsertRequestReader.updateVectors(in, at);
+    return new UpsertRequestReader(in, at).updateVectors();
   }
 
   /** Reads a request to delete points. As in Qdrant, its filter is not validated. */
@@ -93,7 +81,7 @@ public final class PointUpdateRequestReader {
         "SetPayload",
         fields -> {
           var payload = payload(fields);
-          var key = fields.optional("key", PayloadPathParser::path);
+          var key = fields.optional("key", JsonValueConverters::path);
           return new UpdateRequest.SetPayload(
               payload, points(fields, at), key, QueryReader.shardKey(fields));
         });
@@ -113,7 +101,7 @@ public final class PointUpdateRequestReader {
         in.value(),
         "DeletePayload",
         fields -> {
-          var keys = fields.required("keys", listOf(PayloadPathParser::path));
+          var keys = fields.required("keys", listOf(JsonValueConverters::path));
           return new UpdateRequest.DeletePayload(
               keys, points(fields, at), QueryReader.shardKey(fields));
         });
@@ -144,11 +132,8 @@ public final class PointUpdateRequestReader {
 
   /** Reads a batch of update operations, in order; validation errors go to {@code at}. */
   public static List<UpdateRequest> batch(JsonReader in, FieldValidationContext at) {
-    if (in.peek() != JsonReader.Kind.OBJECT) {
-      throw in.value().typeMismatch("struct UpdateOperations");
-    }
     List<UpdateRequest> operations = null;
-    in.beginObject();
+    in.beginStruct("UpdateOperations");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       if (name.equals("operations")) {
         operations = operations(in, at.member("operations"));
@@ -185,7 +170,7 @@ public final class PointUpdateRequestReader {
     if (in.peek() == JsonReader.Kind.OBJECT) {
       in.beginObject();
       for (var name = in.nextName(); name != null; name = in.nextName()) {
-        var operation = Operation.named(name);
+        var operation = OPERATIONS.get(name);
         if (operation == null || request != null) {
           var value = in.value();
           if (operation != null && !value.isNull()) {
@@ -195,11 +180,8 @@ public final class PointUpdateRequestReader {
           UnreadMembers.IN_EDIT.check(name, value, List.of());
           continue;
         }
-        try {
-          request = operation.parser.read(in, at.member(name));
-        } catch (JsonFormatException e) {
-          throw e.inMember(name);
-        }
+        var place = at.member(name);
+        request = JsonFormatException.readMember(name, () -> operation.read(in, place));
       }
     }
     if (request == null) {
@@ -256,13 +238,6 @@ public final class PointUpdateRequestReader {
   }
 
   private static Payload payload(JsonObjectAccessor fields) {
-    return fields.required("payload", PointUpdateRequestReader::encode);
-  }
-
-  private static Payload encode(Json json) {
-    if (json instanceof Json.Obj object) {
-      return Payloads.encode(object.toMap());
-    }
-    throw json.typeMismatch("a map");
+    return Payloads.encode(fields.required("payload", JsonValueConverters::values));
   }
 }

@@ -102,7 +102,7 @@ public final class PointVectorReader {
     do {
       rows.add(row());
     } while (in.nextElement());
-    return SparseAndMultivectorValidator.multi(rows, rows.size() == 2 && integers, at);
+    return VectorReader.multi(rows, rows.size() == 2 && integers, at);
   }
 
   private float[] row() {

@@ -179,12 +179,12 @@ public final class QueryReader {
         json,
         value -> {
           if (value instanceof Json.Text) {
-            return new OrderBy(PayloadPathParser.path(value), OrderBy.Direction.ASC, null);
+            return new OrderBy(JsonValueConverters.path(value), OrderBy.Direction.ASC, null);
           }
           var fields = JsonObjectAccessor.of(value, "OrderBy");
           var direction = fields.optional("direction", OrderBy.Direction.class);
           return new OrderBy(
-              fields.required("key", PayloadPathParser::path),
+              fields.required("key", JsonValueConverters::path),
               requireNonNullElse(direction, OrderBy.Direction.ASC),
               fields.optional("start_from", QueryReader::orderValue));
         });

@@ -1,7 +1,10 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.RestoreOptions.Priority;
+import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -11,9 +14,11 @@ import io.sampo.http.json.JsonValueConverters;
 import io.sampo.runtime.http.LenientUrlParser;
 import java.net.InetAddress;
 import java.net.URI;
+import java.util.HashSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Reads requests to recover from a snapshot. */
+/** Reads requests to recover from a whole or partial snapshot. */
 public final class SnapshotRecoveryRequestReader {
   private static final int SHA256_DIGITS = 64;
   private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]*");
@@ -59,7 +64,7 @@ public final class SnapshotRecoveryRequestReader {
         new RestoreOptions(priority == null ? Priority.SNAPSHOT : priority, checksum, apiKey));
   }
 
-  static URI location(Json json) {
+  private static URI location(Json json) {
     var text = JsonValueConverters.text(json);
     var fault = text.contains("://") ? "invalid URL" : "relative URL without a base";
     return LenientUrlParser.parse(text)
@@ -76,5 +81,25 @@ public final class SnapshotRecoveryRequestReader {
     } else if (!DIGITS.matcher(text).matches()) {
       at.report("invalid characters, expected 0-9, a-f, A-F");
     }
+  }
+
+  /** The URL and API key of the server to recover from. */
+  public record Source(URI server, @Nullable String apiKey) {}
+
+  /** Reads the manifest of the shard files that the calling server already has. */
+  public static ShardManifest manifest(Json json) {
+    var fields = JsonObjectAccessor.of(json, "SnapshotManifest");
+    return new ShardManifest(
+        new HashSet<>(fields.required("files", listOf(JsonValueConverters::text))),
+        fields.optional("indexes", JsonValueConverters::text),
+        fields.optional("data", JsonValueConverters::text));
+  }
+
+  /** Reads the URL and API key of the server from which to fetch a partial snapshot. */
+  public static Source source(Json json) {
+    var fields = JsonObjectAccessor.of(json, "PartialSnapshotRecoverFrom");
+    return new Source(
+        fields.required("peer_url", SnapshotRecoveryRequestReader::location),
+        fields.optional("api_key", JsonValueConverters::text));
   }
 }

@@ -49,18 +49,14 @@ final class UpsertRequestReader {
   /** The fields beside the points, which are small enough for a tree. */
   private final Json.Obj options = new Json.Obj(new LinkedHashMap<>());
 
-  private UpsertRequestReader(JsonReader in, FieldValidationContext at) {
+  UpsertRequestReader(JsonReader in, FieldValidationContext at) {
     this.in = in;
     this.at = at;
     this.vectors = new PointVectorReader(in);
   }
 
   /** Reads a list of points or a columnar batch. */
-  static UpdateRequest.Upsert upsert(JsonReader in, FieldValidationContext at) {
-    return new UpsertRequestReader(in, at).upsert();
-  }
-
-  private UpdateRequest.Upsert upsert() {
+  UpdateRequest.Upsert upsert() {
     if (in.peek() != JsonReader.Kind.OBJECT) {
       in.skip();
       throw new JsonFormatException("Invalid PointInsertOperations format");
@@ -89,13 +85,9 @@ final class UpsertRequestReader {
     return upsert;
   }
 
-  static UpdateRequest.UpdateVectors updateVectors(JsonReader in, FieldValidationContext at) {
-    return new UpsertRequestReader(in, at).updateVectors();
-  }
-
-  private UpdateRequest.UpdateVectors updateVectors() {
+  UpdateRequest.UpdateVectors updateVectors() {
     List<PointVectors> updates = null;
-    begin("UpdateVectors");
+    in.beginStruct("UpdateVectors");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       if (name.equals("points")) {
         updates = readMember(name, () -> list(this::pointVectors));
@@ -114,13 +106,6 @@ final class UpsertRequestReader {
         new UpdateRequest.UpdateVectors(updates, filter(fields), QueryReader.shardKey(fields));
     UnreadMembers.IN_REQUEST.check(options);
     return update;
-  }
-
-  private void begin(String struct) {
-    if (in.peek() != JsonReader.Kind.OBJECT) {
-      throw in.value().typeMismatch("struct " + struct);
-    }
-    in.beginObject();
   }
 
   private @Nullable Filter filter(JsonObjectAccessor fields) {
@@ -149,7 +134,7 @@ final class UpsertRequestReader {
     PointId id = null;
     Map<String, VectorValue> named = null;
     var payload = Payload.EMPTY;
-    begin("PointStruct");
+    in.beginStruct("PointStruct");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
         case "id" -> id = readMember(name, this::id);
@@ -164,7 +149,7 @@ final class UpsertRequestReader {
   private PointVectors pointVectors(int index) {
     PointId id = null;
     Map<String, VectorValue> named = null;
-    begin("PointVectors");
+    in.beginStruct("PointVectors");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
         case "id" -> id = readMember(name, this::id);
@@ -314,7 +299,7 @@ final class UpsertRequestReader {
     List<PointId> ids = null;
     Map<String, List<VectorValue>> named = null;
     List<Payload> payloads = null;
-    begin("Batch");
+    in.beginStruct("Batch");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
         case "ids" -> ids = readMember(name, () -> list(_ -> id()));

@@ -1,6 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
@@ -42,7 +43,7 @@ final class VectorReader {
   private static VectorValue rows(List<Json> elements, FieldValidationContext at) {
     var rows = JsonValueConverters.list(new Json.Arr(elements), JsonValueConverters::floats);
     boolean maybeSparse = elements.size() == 2 && areIndices(elements.getFirst());
-    return SparseAndMultivectorValidator.multi(rows, maybeSparse, at);
+    return multi(rows, maybeSparse, at);
   }
 
   static boolean areIndices(Json row) {
@@ -54,7 +55,12 @@ final class VectorReader {
     var fields = JsonObjectAccessor.of(json, "SparseVector");
     var indices = fields.required("indices", VectorReader::indices);
     var values = fields.required("values", JsonValueConverters::floats);
-    SparseAndMultivectorValidator.sparse(indices, values.length, at);
+    if (indices.length != values.length) {
+      at.member("values").reportCustom("must be the same length as indices");
+    }
+    if (RequestValidationLimits.hasDuplicates(indices)) {
+      at.member("indices").reportCustom("must be unique");
+    }
     return new VectorValue.Sparse(indices, values);
   }
 
@@ -67,5 +73,34 @@ final class VectorReader {
       return (int) value;
     }
     throw json.typeMismatch("u32");
+  }
+
+  /**
+   * Validates the rows and flattens them into a multivector.
+   *
+   * @param maybeSparse true if there are two rows and the first holds only non-negative integers,
+   *     so that the client may have meant a sparse vector. Rows of unequal length then get the
+   *     error message for sparse vectors.
+   */
+  static VectorValue.Multi multi(
+      List<float[]> rows, boolean maybeSparse, FieldValidationContext at) {
+    int dimension = rows.getFirst().length;
+    long total = 0;
+    for (var row : rows) {
+      total += row.length;
+    }
+    if (maybeSparse && dimension > 0 && rows.getLast().length != dimension) {
+      at.member("values").reportCustom("must be the same length as indices");
+    } else {
+      RequestValidationLimits.multivectorError(rows.size(), row -> rows.get(row).length)
+          .ifPresent(error -> at.member("data").report(error));
+    }
+    var flat = new float[(int) total];
+    int end = 0;
+    for (var row : rows) {
+      System.arraycopy(row, 0, flat, end, row.length);
+      end += row.length;
+    }
+    return new VectorValue.Multi(flat, dimension);
   }
 }

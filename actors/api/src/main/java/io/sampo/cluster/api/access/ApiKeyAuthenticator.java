@@ -62,20 +62,16 @@ public final class ApiKeyAuthenticator {
   }
 
   /**
-   * Authenticates a client by its request headers.
+   * Authenticates a client.
    *
-   * @param apiKey the {@code api-key} header
-   * @param authorization the {@code Authorization} header; only {@code Bearer} is supported
+   * @param shown the key or token {@linkplain Credentials#secretIn in its headers}
    * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
    */
   public CompletionStage<AuthResult> authenticate(
-      Optional<String> apiKey,
-      Optional<String> authorization,
-      JwtValueExistsClaimValidator existence) {
+      Optional<String> shown, JwtValueExistsClaimValidator existence) {
     if (!areRequired()) {
       return ADMITTED;
     }
-    var shown = Credentials.of(apiKey, authorization);
     if (shown.isEmpty()) {
       return CompletableFuture.completedFuture(AuthResult.WITHOUT_KEY);
     }
@@ -90,7 +86,7 @@ public final class ApiKeyAuthenticator {
 
   /** Returns Qdrant's name for how the client with these accepted headers was authenticated. */
   String authType(Function<String, Optional<String>> headers) {
-    return Credentials.of(headers.apply("api-key"), headers.apply("authorization"))
+    return Credentials.secretIn(headers)
         .filter(_ -> areRequired())
         .map(secret -> rights(secret) == null ? "Jwt" : "ApiKey")
         .orElse("None");

@@ -6,6 +6,7 @@ import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -51,31 +52,35 @@ public record ClientSecuritySettings(
   }
 
   /** Authenticates a client by its {@code api-key} or {@code Authorization} header. */
-  public CompletionStage<AuthResult> authenticate(
-      Optional<String> apiKey, Optional<String> authorization) {
+  public CompletionStage<AuthResult> authenticate(Function<String, Optional<String>> headers) {
+    return verify(Credentials.secretIn(headers));
+  }
+
+  private CompletionStage<AuthResult> verify(Optional<String> secret) {
     return started
         .get()
-        .thenCompose(_ -> keys.authenticate(apiKey, authorization, existence))
+        .thenCompose(_ -> keys.authenticate(secret, existence))
         .exceptionally(failure -> new AuthResult.LookupFailed(Futures.cause(failure)));
   }
 
   /** Returns the grant of a request that has just been authenticated with these headers. */
   public Grant grant(
-      Rights rights,
-      Optional<String> apiKey,
-      Optional<String> authorization,
-      LongSupplier nanoClock) {
-    return keys.areRequired()
-        ? new Grant(
-            rights,
-            Credentials.of(apiKey, authorization).hashCode(),
-            () -> authenticate(apiKey, authorization),
-            nanoClock)
-        : Grant.OPEN;
+      Rights rights, Function<String, Optional<String>> headers, LongSupplier nanoClock) {
+    if (!keys.areRequired()) {
+      return Grant.OPEN;
+    }
+    var secret = Credentials.secretIn(headers);
+    return new Grant(rights, secret.hashCode(), () -> verify(secret), nanoClock);
   }
 
   /** Returns new hardware usage counters for a request; {@code null} if reporting is off. */
   public @Nullable HardwareUsageCounter newAccount() {
     return reportsUsage ? new InMemoryHardwareUsageCounter() : null;
+  }
+
+  /** Authenticates a client by the values of the two headers. */
+  public CompletionStage<AuthResult> authenticate(
+      Optional<String> apiKey, Optional<String> authorization) {
+    return authenticate(name -> name.equals("api-key") ? apiKey : authorization);
   }
 }

@@ -22,17 +22,18 @@ public record Credentials(Kind kind, @Nullable String subject) {
 
   /** Reads the credentials from the request headers. */
   public static Credentials in(Function<String, Optional<String>> headers) {
-    return of(headers.apply("api-key"), headers.apply("authorization"))
-        .map(Credentials::of)
-        .orElse(new Credentials(Kind.NOTHING, null));
+    return secretIn(headers).map(Credentials::of).orElse(new Credentials(Kind.NOTHING, null));
   }
 
   /** Extracts the raw key or token. Authorization schemes other than {@code Bearer} are ignored. */
-  static Optional<String> of(Optional<String> apiKey, Optional<String> authorization) {
-    return apiKey.or(() ->
-        authorization
-            .filter(value -> value.startsWith(BEARER))
-            .map(value -> value.substring(BEARER.length())));
+  static Optional<String> secretIn(Function<String, Optional<String>> headers) {
+    return headers
+        .apply("api-key")
+        .or(() ->
+            headers
+                .apply("authorization")
+                .filter(value -> value.startsWith(BEARER))
+                .map(value -> value.substring(BEARER.length())));
   }
 
   private static Credentials of(String secret) {

@@ -17,8 +17,8 @@ class ApiKeyAuthenticatorTest {
   private static AuthResult judge(
       ApiKeyAuthenticator keys, @Nullable String apiKey, @Nullable String authorization) {
     return keys.authenticate(
-            Optional.ofNullable(apiKey),
-            Optional.ofNullable(authorization),
+            Credentials.secretIn(
+                name -> Optional.ofNullable(name.equals("api-key") ? apiKey : authorization)),
             (_, _) -> CompletableFuture.failedFuture(new AssertionError("nothing to look for")))
         .toCompletableFuture()
         .join();

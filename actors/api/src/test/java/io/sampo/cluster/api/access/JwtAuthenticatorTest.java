@@ -48,7 +48,10 @@ class JwtAuthenticatorTest {
   }
 
   private static AuthResult judge(String token) {
-    return KEYS.authenticate(Optional.empty(), Optional.of("Bearer " + token), USERS)
+    return KEYS.authenticate(
+            Credentials.secretIn(
+                name -> Optional.of("Bearer " + token).filter(_ -> name.equals("authorization"))),
+            USERS)
         .toCompletableFuture()
         .join();
   }
@@ -192,7 +195,7 @@ class JwtAuthenticatorTest {
     var closed = ApiKeyAuthenticator.of(List.of("full"), Optional.empty(), false);
     assertThat(
             closed
-                .authenticate(Optional.of(token("full", "{}")), Optional.empty(), USERS)
+                .authenticate(Optional.of(token("full", "{}")), USERS)
                 .toCompletableFuture()
                 .join())
         .isEqualTo(AuthResult.WRONG_KEY);
@@ -310,10 +313,7 @@ class JwtAuthenticatorTest {
     var token = token("full", "{\"value_exists\": {\"collection\": \"users\", \"matches\": []}}");
 
     var verdict =
-        KEYS.authenticate(
-            Optional.of(token),
-            Optional.empty(),
-            (_, _) -> CompletableFuture.failedFuture(failure));
+        KEYS.authenticate(Optional.of(token), (_, _) -> CompletableFuture.failedFuture(failure));
 
     assertThat(verdict.toCompletableFuture().join())
         .isEqualTo(new AuthResult.LookupFailed(failure));
