@@ -91,17 +91,9 @@ public final class QueryPlan {
       QueryVectorValidator vectors,
       ExcludedPoints without,
       LongSupplier seeds) {
+    var filter = Objects.requireNonNullElse(request.filter(), Filter.ALL);
     return new QueryPlan(vectors, without, seeds, request.withPrefetchScores())
-        .stage(
-            new Prefetch(
-                request.prefetch(),
-                request.query(),
-                request.using(),
-                Objects.requireNonNullElse(request.filter(), Filter.ALL),
-                request.params(),
-                request.scoreThreshold(),
-                wanted(request),
-                null));
+        .stage(with(request.root(), request.prefetch(), filter, wanted(request)));
   }
 
   /**

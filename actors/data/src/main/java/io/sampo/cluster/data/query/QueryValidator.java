@@ -1,10 +1,12 @@
 package io.sampo.cluster.data.query;
 
+import static io.sampo.storage.model.RejectedException.badInput;
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.RejectedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -120,13 +122,5 @@ public final class QueryValidator {
 
   private static int depth(List<Prefetch> prefetch) {
     return prefetch.stream().mapToInt(inner -> 1 + depth(inner.prefetch())).max().orElse(0);
-  }
-
-  private static RejectedException badRequest(String what) {
-    return RejectedException.badRequest(what);
-  }
-
-  private static RejectedException badInput(String what) {
-    return RejectedException.badInput(what);
   }
 }

@@ -120,10 +120,5 @@ public sealed interface ShardQuery {
       return new ShardVectorSearchRequest(
           search.using(), search.query(), filter, params, search.scoreThreshold(), limit, share);
     }
-
-    /** Merges the shards' hits into the overall top {@code limit}. */
-    public List<ScoredPoint> merge(List<List<ScoredPoint>> shards, int limit) {
-      return ShardResultMerger.best(shards, largerIsBetter, limit);
-    }
   }
 }

@@ -3,7 +3,6 @@ package io.sampo.cluster.data.read;
 import io.sampo.cluster.api.points.DistanceMatrix;
 import io.sampo.cluster.api.points.FacetRequest;
 import io.sampo.cluster.api.points.MatrixRequest;
-import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.DistanceMatrixComputer;
 import io.sampo.cluster.data.query.ExcludedPoints;
@@ -37,12 +36,9 @@ record FacetAndDistanceMatrixExecutor(RoutingTable routes, LongSupplier seeds, E
       (int) Math.min(1 << 17, Runtime.getRuntime().maxMemory() >> 14);
 
   CompletionStage<List<FacetHit>> facet(
-      String collection,
-      FacetRequest request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
+      String collection, FacetRequest request, StreamingReadResourceTracker read) {
     var target = routes.of(collection);
-    var shards = read.pin(target, target.readers(request.shardKey()), options).all();
+    var shards = read.pin(target, target.readers(request.shardKey()), read.options()).all();
     var deadline = read.deadline();
     var filter = filter(request.filter());
     if (shards.sources().size() == 1) {
@@ -76,16 +72,13 @@ record FacetAndDistanceMatrixExecutor(RoutingTable routes, LongSupplier seeds, E
   }
 
   CompletionStage<ResultPage<DistanceMatrix>> matrix(
-      String collection,
-      MatrixRequest request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
+      String collection, MatrixRequest request, StreamingReadResourceTracker read) {
     var target = routes.of(collection);
     var params = target.entry().config().params();
     var using = request.using();
     RequestVectorValidator.configured(params, using);
     var deadline = read.deadline();
-    var shards = read.pin(target, target.readers(request.shardKey()), options);
+    var shards = read.pin(target, target.readers(request.shardKey()), read.options());
     var having = Filter.must(new Condition.HasVector(using)).and(filter(request.filter()));
     var vector =
         new PayloadAndVectorSelector(

@@ -5,7 +5,7 @@ import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.cluster.api.points.PointRead;
-import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.GroupCollector;
 import io.sampo.cluster.data.query.QueryPlan;
@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
 record GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor records) {
 
   CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> query(
-      String collection,
-      GroupRequest request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
+      String collection, GroupRequest request, StreamingReadResourceTracker read) {
     var query = request.query();
     var deadline = read.deadline();
     var grouping =
@@ -38,12 +35,15 @@ record GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor recor
             request.groupSize(),
             !query.prefetch().isEmpty(),
             deadline.memory());
-    queries.checkGrouped(collection, query);
+    if (query.query() instanceof Query.Nearest) {
+      var params = queries.routes().of(collection).entry().config().params();
+      RequestVectorValidator.configured(params, query.using());
+    }
     return queries
-        .prepare(collection, query, options, read)
+        .prepare(collection, query, read)
         .thenCompose(prepared ->
             gather(grouping, prepared, request, deadline)
-                .thenCompose(groups -> pages(groups, prepared, request.lookup(), options, read)));
+                .thenCompose(groups -> pages(groups, prepared, request.lookup(), read)));
   }
 
   private CompletionStage<List<PointGroup>> gather(
@@ -79,10 +79,9 @@ record GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor recor
       List<PointGroup> groups,
       Prepared prepared,
       GroupRequest.@Nullable WithLookup lookup,
-      ReadOptions options,
       StreamingReadResourceTracker read) {
     var source = new RankedHits.Source(prepared.shards(), prepared.selection());
-    return lookUp(groups, lookup, source, options, read)
+    return lookUp(groups, lookup, source, read)
         .thenCompose(found -> {
           var lookups = new GroupLookups(found.hits());
           var rankings = new ArrayList<RankedHits>(2 * groups.size());
@@ -99,14 +98,13 @@ record GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor recor
       List<PointGroup> groups,
       GroupRequest.@Nullable WithLookup lookup,
       RankedHits.Source hits,
-      ReadOptions options,
       StreamingReadResourceTracker read) {
     if (lookup == null) {
       return CompletableFuture.completedFuture(new RankedHits(List.of(), hits));
     }
     var ids = groups.stream().flatMap(group -> group.id().point().stream()).toList();
     var request = new PointRead.Retrieve(ids, lookup.payload(), lookup.vectors(), null);
-    return records.lookUp(lookup.collection(), request, options, read);
+    return records.lookUp(lookup.collection(), request, read);
   }
 
   /**

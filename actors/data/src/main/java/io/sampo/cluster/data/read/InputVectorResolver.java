@@ -18,14 +18,15 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Resolves the point ids that a query uses as input to their stored vectors.
@@ -47,29 +48,23 @@ record InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadl
     if (points.isEmpty()) {
       return CompletableFuture.completedFuture(new Resolved(request, Set.of()));
     }
-    var lookups =
-        new LinkedHashMap<LookupTarget, CompletableFuture<Map<PointAddress, VectorValue>>>();
-    var ownPlaces = new HashSet<LookupTarget>();
+    var found = new ConcurrentHashMap<LookupTarget, Map<PointId, VectorValue>>();
+    Set<PointAddress> own = ConcurrentHashMap.newKeySet();
+    var lookups = new ArrayList<CompletionStage<Void>>();
     points.forEach((place, ids) -> {
       var holder = holder(place);
-      lookups.put(place, vectors(holder, request, place, ids).toCompletableFuture());
-      if (holder.entry().uuid().equals(queried.entry().uuid())) {
-        ownPlaces.add(place);
-      }
+      lookups.add(
+          vectors(holder, request, place, ids)
+              .thenAccept(vectors -> {
+                var byId = found.computeIfAbsent(place, _ -> new HashMap<>());
+                vectors.forEach((point, vector) -> byId.put(point.id(), vector));
+                if (holder.entry().uuid().equals(queried.entry().uuid())) {
+                  own.addAll(vectors.keySet());
+                }
+              }));
     });
-    return Futures.all(lookups.values())
-        .thenApply(_ -> {
-          var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();
-          var own = new HashSet<PointAddress>();
-          lookups.forEach((place, vectors) -> {
-            var byId = found.computeIfAbsent(place, _ -> new HashMap<>());
-            vectors.join().forEach((point, vector) -> byId.put(point.id(), vector));
-            if (ownPlaces.contains(place)) {
-              own.addAll(vectors.join().keySet());
-            }
-          });
-          return new Resolved(PointIdToVectorRewriter.resolved(request, found), own);
-        });
+    return Futures.all(lookups)
+        .thenApply(_ -> new Resolved(PointIdToVectorRewriter.resolved(request, found), own));
   }
 
   private CompletionStage<Map<PointAddress, VectorValue>> vectors(

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.read;
 
 import io.sampo.cluster.data.query.ShardQuery;
+import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.cluster.data.read.ScatterGather.Source;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.storage.model.Filter;
@@ -124,7 +125,7 @@ final class NearestSearch {
           }
           var all = new ArrayList<List<ScoredPoint>>(sources.size());
           sources.forEach(source -> all.add(part(source).hits));
-          var merged = query.merge(all, limit);
+          var merged = ShardResultMerger.best(all, query.largerIsBetter(), limit);
           var exhausted = findExhausted(merged);
           for (var source : exhausted) {
             // The shard has more than its share of the hits, so it also gets the full beam.

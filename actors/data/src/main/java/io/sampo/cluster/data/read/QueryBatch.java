@@ -4,7 +4,6 @@ import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryResult;
-import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
@@ -68,33 +67,21 @@ final class QueryBatch {
     }
   }
 
-  private QueryBatch(
+  QueryBatch(
       QueryExecutor queries,
       CollectionRouting target,
-      QueryBatchErrorCollector errors,
-      StreamingReadResourceTracker read,
-      Executor reads) {
+      QueryBatchRequest.OnError onError,
+      StreamingReadResourceTracker read) {
     this.queries = queries;
     this.target = target;
-    this.errors = errors;
     this.read = read;
-    this.reads = reads;
+    errors = new QueryBatchErrorCollector(onError, read.deadline().memory());
+    reads = read.deadline().followingUp(queries.reads());
   }
 
-  /** Starts the batch and returns its first page. Queries that must wait run on {@code reads}. */
-  static CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> run(
-      QueryExecutor queries,
-      CollectionRouting target,
-      QueryBatchRequest batch,
-      ReadOptions options,
-      StreamingReadResourceTracker read,
-      Executor reads) {
-    var errors = new QueryBatchErrorCollector(batch.onError(), read.deadline().memory());
-    var run = new QueryBatch(queries, target, errors, read, reads);
-    return run.plan(batch.queries(), options).thenCompose(_ -> run.pages());
-  }
-
-  private CompletionStage<Void> plan(List<QueryRequest> requests, ReadOptions options) {
+  /** Starts the batch and returns its first page. The results are in the order of the queries. */
+  CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> run(
+      List<QueryRequest> requests) {
     var deadline = read.deadline();
     var plans = new ArrayList<CompletionStage<Optional<Planned>>>();
     for (var request : requests) {
@@ -102,12 +89,12 @@ final class QueryBatch {
       Supplier<PerQueryShardReaders> queried =
           () ->
               shards.computeIfAbsent(
-                  request.shardKey(), key -> read.pin(target, target.readers(key), options));
+                  request.shardKey(), key -> read.pin(target, target.readers(key), read.options()));
       plans.add(
           errors.attempt(
               plans.size(), () -> queries.prepare(target, request, queried).thenApply(this::plan)));
     }
-    return Futures.results(plans).thenAccept(planned::addAll);
+    return Futures.results(plans).thenAccept(planned::addAll).thenCompose(_ -> pages());
   }
 
   private Planned plan(QueryExecutor.Prepared query) {

@@ -1,12 +1,7 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.PointAddress;
-import io.sampo.cluster.api.points.Query;
-import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
-import io.sampo.cluster.api.points.QueryResult;
-import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.ExcludedPoints;
 import io.sampo.cluster.data.query.QueryPlan;
@@ -65,11 +60,8 @@ record QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
   }
 
   CompletionStage<ResultPage<List<ScoredPoint>>> query(
-      String collection,
-      QueryRequest request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
-    return prepare(collection, request, options, read)
+      String collection, QueryRequest request, StreamingReadResourceTracker read) {
+    return prepare(collection, request, read)
         .thenCompose(prepared ->
             rank(
                 plan(prepared),
@@ -79,35 +71,11 @@ record QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
         .thenCompose(ranking -> HitPayloadAndVectorLoader.respond(ranking, read));
   }
 
-  /** Runs several queries. The results are in the same order. */
-  CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> batch(
-      String collection,
-      QueryBatchRequest batch,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
-    return QueryBatch.run(
-        this, routes.of(collection), batch, options, read, read.deadline().followingUp(reads));
-  }
-
-  /** Rejects a grouped nearest-neighbor query on a vector that does not exist. */
-  void checkGrouped(String collection, QueryRequest request) {
-    if (request.query() instanceof Query.Nearest) {
-      RequestVectorValidator.configured(
-          routes.of(collection).entry().config().params(), request.using());
-    }
-  }
-
   /** Looks up the vectors that the query refers to. */
   CompletionStage<Prepared> prepare(
-      String collection,
-      QueryRequest request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
+      String collection, QueryRequest request, StreamingReadResourceTracker read) {
     var target = routes.of(collection);
-    return prepare(
-        target,
-        request,
-        () -> read.pin(target, target.readers(request.shardKey(), options), options));
+    return prepare(target, request, () -> read.pin(target, request.shardKey()));
   }
 
   /** Validates a query, opens its shards with {@code queried} and fetches its input vectors. */

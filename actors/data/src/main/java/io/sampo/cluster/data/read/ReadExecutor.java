@@ -9,11 +9,11 @@ import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.runtime.SharedTimer;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.scheduling.ReadTicket;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,7 @@ public final class ReadExecutor {
 
   private final RoutingTable routes;
   private final ReadRetrier retrier;
-  private final ReadTicker ticker;
+  private final SharedTimer ticker;
   private final RetrieveAndScrollExecutor records;
   private final QueryExecutor queries;
   private final GroupQueryExecutor grouped;
@@ -69,7 +69,7 @@ public final class ReadExecutor {
       Duration searchTimeout) {
     this.routes = routes;
     this.retrier = retrier;
-    this.ticker = new ReadTicker(retrier.scheduler());
+    this.ticker = new SharedTimer(retrier.scheduler(), StreamingReadResourceTracker.TICK);
     this.records = new RetrieveAndScrollExecutor(routes, retrier);
     this.queries = new QueryExecutor(routes, seeds, reads);
     this.grouped = new GroupQueryExecutor(queries, records);
@@ -80,10 +80,10 @@ public final class ReadExecutor {
   /** The client has seen no page yet, so the read can start again during a later one. */
   public <R> CompletionStage<R> read(String collection, PointRead<R> request, ReadOptions options) {
     var ticket = ticket(collection, request, options);
-    var plan = plan(collection, request, options, Integer.MAX_VALUE);
+    var plan = plan(collection, request, Integer.MAX_VALUE);
     var read =
         new StreamingReadResourceTracker(
-            deadline(plan.operation(), options, ticket), false, ticker);
+            options, deadline(plan.operation(), options, ticket), false, ticker);
     Supplier<CompletionStage<R>> whole =
         read.attempts(attempt ->
             plan.start()
@@ -95,9 +95,10 @@ public final class ReadExecutor {
   public <R> CompletionStage<ResultPage<R>> readPages(
       String collection, PointRead<R> request, ReadOptions options) {
     var ticket = ticket(collection, request, options);
-    var plan = plan(collection, request, options, SCROLL_STEP);
+    var plan = plan(collection, request, SCROLL_STEP);
     var read =
-        new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket), true, ticker);
+        new StreamingReadResourceTracker(
+            options, deadline(plan.operation(), options, ticket), true, ticker);
     var first = read.attempts(plan.start());
     return (plan.retriesItself() ? first.get() : retrier.pages(collection, first))
         .thenCompose(read::stream)
@@ -105,50 +106,50 @@ public final class ReadExecutor {
   }
 
   @SuppressWarnings("unchecked") // the type of the request determines R
-  private <R> Plan<R> plan(
-      String collection, PointRead<R> request, ReadOptions options, int scrollStep) {
+  private <R> Plan<R> plan(String collection, PointRead<R> request, int scrollStep) {
     Plan<?> plan =
         switch (request) {
           case PointRead.Retrieve retrieve ->
               new Plan<>(
                   "Retrieve",
                   true,
-                  read -> records.retrieve(collection, retrieve, options, read),
+                  read -> records.retrieve(collection, retrieve, read),
                   ResultPageConcatenator::records);
           case PointRead.Scroll scroll ->
               new Plan<>(
                   "Scroll",
                   true,
-                  read -> records.scroll(collection, scroll, options, read, scrollStep),
+                  read -> records.scroll(collection, scroll, read, scrollStep),
                   ResultPageConcatenator::scroll);
           case QueryRequest query ->
               new Plan<>(
                   "Query",
                   false,
-                  read -> queries.query(collection, query, options, read),
+                  read -> queries.query(collection, query, read),
                   ResultPageConcatenator::hits);
           case QueryBatchRequest batch ->
               new Plan<>(
                   "Query",
                   false,
-                  read -> queries.batch(collection, batch, options, read),
+                  read ->
+                      new QueryBatch(queries, routes.of(collection), batch.onError(), read)
+                          .run(batch.queries()),
                   ResultPageConcatenator::batch);
           case GroupRequest groups ->
               new Plan<>(
                   "Query",
                   false,
-                  read -> grouped.query(collection, groups, options, read),
+                  read -> grouped.query(collection, groups, read),
                   ResultPageConcatenator::groups);
           case MatrixRequest matrix ->
               new Plan<>(
                   "Query",
                   false,
-                  read -> aggregations.matrix(collection, matrix, options, read),
+                  read -> aggregations.matrix(collection, matrix, read),
                   ResultPageConcatenator::matrix);
           case FacetRequest facet ->
-              onePage("Facet", read -> aggregations.facet(collection, facet, options, read));
-          case PointRead.Count count ->
-              onePage("Count", read -> count(collection, count, options, read.deadline().ticket()));
+              onePage("Facet", read -> aggregations.facet(collection, facet, read));
+          case PointRead.Count count -> onePage("Count", read -> count(collection, count, read));
         };
     return (Plan<R>) plan;
   }
@@ -164,13 +165,11 @@ public final class ReadExecutor {
 
   /** Each attempt of a count has the whole timeout. */
   private CompletionStage<Long> count(
-      String collection, PointRead.Count request, ReadOptions options, ReadTicket ticket) {
-    var count =
-        new ShardReadRequest.Count(
-            Objects.requireNonNullElse(request.filter(), Filter.ALL), request.exact());
+      String collection, PointRead.Count request, StreamingReadResourceTracker read) {
+    var options = read.options();
+    var filter = Objects.requireNonNullElse(request.filter(), Filter.ALL);
     return ScatterGather.over(routes.of(collection).readers(request.shardKey(), options), options)
-        .ask(_ -> count, (_, points) -> points, deadline("Count", options, ticket))
-        .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+        .count(filter, request.exact(), deadline("Count", options, read.deadline().ticket()));
   }
 
   /** A read of a collection that does not exist fails before it needs a turn. */

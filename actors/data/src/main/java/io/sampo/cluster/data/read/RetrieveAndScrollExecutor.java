@@ -32,33 +32,22 @@ import org.jspecify.annotations.Nullable;
 /** Runs retrieve and scroll requests across shards. Never blocks. */
 record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
   CompletionStage<ResultPage<List<PointRecord>>> retrieve(
-      String collection,
-      PointRead.Retrieve request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
+      String collection, PointRead.Retrieve request, StreamingReadResourceTracker read) {
     return retrier.pages(
         collection,
         read.attempts(attempt ->
-            find(routes.of(collection), request, options.forReadById(), attempt)
+            find(routes.of(collection), request, read.options().forReadById(), attempt)
                 .thenCompose(found -> pages(found, attempt))));
   }
 
   /** Retrieves the {@code with_lookup} points of a grouped query from {@code collection}. */
   CompletionStage<RankedHits> lookUp(
-      String collection,
-      PointRead.Retrieve request,
-      ReadOptions options,
-      StreamingReadResourceTracker read) {
+      String collection, PointRead.Retrieve request, StreamingReadResourceTracker read) {
+    // Disallow partial results: the response cannot list missing shards of this collection.
+    var options = read.options().partial(null);
     return retrier.read(
         collection,
-        () -> {
-          // Disallow partial results: the response cannot list missing shards of this collection.
-          return find(
-              InputVectorResolver.lookedUp(routes, collection),
-              request,
-              options.partial(null),
-              read);
-        });
+        () -> find(InputVectorResolver.lookedUp(routes, collection), request, options, read));
   }
 
   private static CompletionStage<RankedHits> find(
@@ -124,12 +113,8 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
    *     again
    */
   CompletionStage<ResultPage<ScrollPage>> scroll(
-      String collection,
-      PointRead.Scroll request,
-      ReadOptions options,
-      StreamingReadResourceTracker read,
-      int step) {
-    return scroll(collection, null, request, options, read, step);
+      String collection, PointRead.Scroll request, StreamingReadResourceTracker read, int step) {
+    return scroll(collection, null, request, read, step);
   }
 
   /**
@@ -148,7 +133,6 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
       String collection,
       @Nullable UUID uuid,
       PointRead.Scroll request,
-      ReadOptions options,
       StreamingReadResourceTracker read,
       int step) {
     boolean hasSteps = request.orderBy() == null && request.limit() > step;
@@ -162,7 +146,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
               if (uuid != null && !uuid.equals(target.entry().uuid())) {
                 throw new RejectedException(Rejection.NotFound.collection(collection));
               }
-              return step(target, first, options, attempt);
+              return step(target, first, attempt);
             }))
         .thenApply(done -> {
           var page = done.map(Step::page);
@@ -173,17 +157,13 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
               ? page
               : page.followedBy(() -> {
                 part.close();
-                return scroll(
-                    entry.name(), entry.uuid(), request.from(next, left), options, read, step);
+                return scroll(entry.name(), entry.uuid(), request.from(next, left), read, step);
               });
         });
   }
 
   private static CompletionStage<ResultPage<Step>> step(
-      CollectionRouting target,
-      PointRead.Scroll request,
-      ReadOptions options,
-      StreamingReadResourceTracker part) {
+      CollectionRouting target, PointRead.Scroll request, StreamingReadResourceTracker part) {
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     int limit = Math.min(request.limit(), Integer.MAX_VALUE - 1);
     var order = request.orderBy();
@@ -201,7 +181,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
             : new ShardReadRequest.OrderedScrollRead(
                 order, limit, filter, request.payload(), request.vectors());
     var deadline = part.deadline();
-    var shards = part.pin(target, target.readers(request.shardKey(), options), options);
+    var shards = part.pin(target, request.shardKey());
     var source =
         new RankedHits.Source(
             shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));

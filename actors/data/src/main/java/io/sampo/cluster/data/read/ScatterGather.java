@@ -5,6 +5,7 @@ import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.read.ReadScope;
 import io.sampo.runtime.Futures;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ReadRound;
@@ -103,6 +104,13 @@ public record ScatterGather(List<Source> sources) {
       BiFunction<ShardReadTarget, A, A> named,
       Deadline deadline) {
     return ReadRound.collect(() -> start(request, named, deadline));
+  }
+
+  /** Counts the matching points of all shards. */
+  public CompletionStage<Long> count(Filter filter, boolean exact, Deadline deadline) {
+    var count = new ShardReadRequest.Count(filter, exact);
+    return ask(_ -> count, (_, points) -> points, deadline)
+        .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
   }
 
   private <A> CompletionStage<List<A>> start(

@@ -5,12 +5,15 @@ import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.cluster.data.routing.read.ReadScope;
+import io.sampo.runtime.SharedTimer;
 import io.sampo.storage.io.Hold;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ViewKeeper;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,19 +33,24 @@ final class StreamingReadResourceTracker {
   /** Memory reserved before the response starts, so that later pages rarely wait for memory. */
   private static final long HEADROOM_BYTES = 2 * HitPayloadAndVectorLoader.PAGE_BYTES;
 
+  /** How often a read repeats its tasks. Below the shortest idle time of a replica, a second. */
+  static final Duration TICK = Duration.ofMillis(500);
+
   private final Progress progress;
   private final Reservation memory;
   private final ViewKeeper views;
 
   /** What all parts of a read share. */
   private static final class Progress {
+    final ReadOptions options;
     final boolean isStreamed;
-    final ReadTicker ticker;
+    final SharedTimer ticker;
     final Set<PeerId> failedPeers = ConcurrentHashMap.newKeySet();
     volatile Deadline deadline;
     volatile long remainingNanos;
 
-    Progress(Deadline deadline, boolean isStreamed, ReadTicker ticker) {
+    Progress(ReadOptions options, Deadline deadline, boolean isStreamed, SharedTimer ticker) {
+      this.options = options;
       this.deadline = deadline;
       this.isStreamed = isStreamed;
       this.ticker = ticker;
@@ -77,9 +85,10 @@ final class StreamingReadResourceTracker {
    *
    * @param isStreamed true if the client gets each page before the next one is loaded
    */
-  StreamingReadResourceTracker(Deadline deadline, boolean isStreamed, ReadTicker ticker) {
+  StreamingReadResourceTracker(
+      ReadOptions options, Deadline deadline, boolean isStreamed, SharedTimer ticker) {
     this(
-        new Progress(deadline, isStreamed, ticker),
+        new Progress(options, deadline, isStreamed, ticker),
         ChildMemoryReservation.buffered(deadline.memory()),
         new ViewKeeper());
   }
@@ -121,8 +130,17 @@ final class StreamingReadResourceTracker {
     return progress.deadline.reserving(memory).keptBy(views);
   }
 
+  ReadOptions options() {
+    return progress.options;
+  }
+
   boolean isStreamed() {
     return progress.isStreamed;
+  }
+
+  /** Pins the shards that a scroll or query reads. */
+  PerQueryShardReaders pin(CollectionRouting target, @Nullable ShardKeySelector keys) {
+    return pin(target, target.readers(keys, options()), options());
   }
 
   /** Opens views of the shards that last until this part is closed, or the read ends. */
@@ -149,7 +167,8 @@ final class StreamingReadResourceTracker {
 
   /** Repeats a task until it returns false, or this part ends. */
   private void repeat(BooleanSupplier task) {
-    views.add(progress.ticker.add(task));
+    progress.ticker.add(task);
+    views.add(() -> progress.ticker.remove(task));
   }
 
   /** Releases the views of all parts. The memory stays reserved for the response. */

@@ -2,9 +2,11 @@ package io.sampo.cluster.data.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.routing.VirtualScheduler;
 import io.sampo.cluster.raft.EventScheduler;
+import io.sampo.runtime.SharedTimer;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
@@ -13,15 +15,20 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class StreamingReadResourceTrackerTest {
   private final EventScheduler time = new EventScheduler();
-  private final ReadTicker ticker = new ReadTicker(new VirtualScheduler(time));
+  private final SharedTimer ticker =
+      new SharedTimer(new VirtualScheduler(time), StreamingReadResourceTracker.TICK);
   private final Reservation request = MemoryBudget.unlimited().open(MemoryBudget.Use.REQUEST);
   private final StreamingReadResourceTracker read =
       new StreamingReadResourceTracker(
-          Deadline.in("Query", Duration.ofDays(1)).reserving(request), true, ticker);
+          ReadOptions.DEFAULT,
+          Deadline.in("Query", Duration.ofDays(1)).reserving(request),
+          true,
+          ticker);
 
   @Test
   void aScopeEndsWithItsPartOrWithTheRead() {
@@ -52,14 +59,15 @@ class StreamingReadResourceTrackerTest {
   }
 
   @Test
-  void aTaskIsRepeatedUntilItIsClosedOrDeclines() {
+  void aTaskIsRepeatedUntilItIsRemovedOrDeclines() {
     var closed = new AtomicInteger();
     var declining = new AtomicInteger();
-    var hold = ticker.add(() -> closed.incrementAndGet() > 0);
-    var _ = ticker.add(() -> declining.incrementAndGet() < 3);
+    BooleanSupplier task = () -> closed.incrementAndGet() > 0;
+    ticker.add(task);
+    ticker.add(() -> declining.incrementAndGet() < 3);
 
     passIntervals(2);
-    hold.close();
+    ticker.remove(task);
     passIntervals(5);
 
     assertThat(closed).hasValue(2);
@@ -68,17 +76,19 @@ class StreamingReadResourceTrackerTest {
 
   @Test
   void theTimerStartsAgainAfterAPause() {
-    ticker.add(() -> true).close();
+    BooleanSupplier task = () -> true;
+    ticker.add(task);
+    ticker.remove(task);
     passIntervals(3);
     var runs = new AtomicInteger();
 
-    var _ = ticker.add(() -> runs.incrementAndGet() > 0);
+    ticker.add(() -> runs.incrementAndGet() > 0);
     passIntervals(2);
 
     assertThat(runs).hasValue(2);
   }
 
   private void passIntervals(int count) {
-    time.run(count * ReadTicker.INTERVAL.toNanos() + 1, () -> false);
+    time.run(count * StreamingReadResourceTracker.TICK.toNanos() + 1, () -> false);
   }
 }

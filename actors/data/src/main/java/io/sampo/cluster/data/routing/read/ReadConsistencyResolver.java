@@ -55,7 +55,7 @@ final class ReadConsistencyResolver {
     versionsById(responses)
         .forEach((id, versions) -> {
           var comparable = stripUnloaded(versions);
-          if (votes(comparable.getFirst(), comparable) == comparable.size()) {
+          if (comparable.stream().allMatch(version -> same(comparable.getFirst(), version))) {
             agreed.addAll(comparable.getFirst());
           } else {
             disputed.add(id);
@@ -183,10 +183,6 @@ final class ReadConsistencyResolver {
 
   private static List<ScoredPoint> bare(List<ScoredPoint> version) {
     return version.stream().map(ScoredPoint::bare).toList();
-  }
-
-  private static long votes(List<ScoredPoint> version, List<List<ScoredPoint>> versions) {
-    return versions.stream().filter(other -> same(version, other)).count();
   }
 
   private static boolean same(List<ScoredPoint> one, List<ScoredPoint> other) {

@@ -1,38 +1,31 @@
 package io.sampo.cluster.data.routing.write;
 
+import io.sampo.runtime.SharedTimer;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Fails the writes that one local replica leads, if their timeouts pass while a disk that they need
  * hangs. A disk that is merely slow fails no write, because even a timeout of zero must get a
- * response that says that the write is durable.
- *
- * <p>The running writes share one periodic check, because a timer for each would wake a thread
- * twice per write. Thread-safe.
+ * response that says that the write is durable. Thread-safe.
  */
 public final class HungDiskTimeout {
   private static final Duration POLL = Duration.ofMillis(250);
 
   private final ReplicaId id;
   private final WriteDependencies dependencies;
-  private final Set<Write> running = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
-
-  private record Write(CompletableFuture<?> result, Duration timeout, long startNanos) {}
+  private final SharedTimer timer;
 
   public HungDiskTimeout(ReplicaId id, WriteDependencies dependencies) {
     this.id = id;
     this.dependencies = dependencies;
+    timer = new SharedTimer(dependencies.scheduler(), POLL);
   }
 
   /**
@@ -44,27 +37,16 @@ public final class HungDiskTimeout {
    */
   <T> CompletionStage<T> watch(CompletionStage<T> outcome, Duration timeout, long startNanos) {
     var result = outcome.toCompletableFuture().copy();
-    var write = new Write(result, timeout, startNanos);
-    running.add(write);
-    scheduleCheck();
-    return result.whenComplete((_, _) -> running.remove(write));
-  }
-
-  private void scheduleCheck() {
-    if (!running.isEmpty() && isCheckScheduled.compareAndSet(false, true)) {
-      dependencies.scheduler().later(POLL, this::check);
-    }
-  }
-
-  private void check() {
-    isCheckScheduled.set(false);
-    for (var write : running) {
-      var waited = Duration.ofNanos(dependencies.scheduler().nanoTime() - write.startNanos());
-      if (waited.compareTo(write.timeout()) >= 0 && waitsForHungDisk()) {
-        write.result().completeExceptionally(timedOut(write.timeout()));
-      }
-    }
-    scheduleCheck();
+    BooleanSupplier check =
+        () -> {
+          var waited = Duration.ofNanos(dependencies.scheduler().nanoTime() - startNanos);
+          if (waited.compareTo(timeout) >= 0 && waitsForHungDisk()) {
+            result.completeExceptionally(timedOut(timeout));
+          }
+          return !result.isDone();
+        };
+    timer.add(check);
+    return result.whenComplete((_, _) -> timer.remove(check));
   }
 
   /** Beside a healthy majority, a write goes on without another peer whose disk hangs. */

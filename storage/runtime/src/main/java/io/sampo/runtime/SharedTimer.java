@@ -1,7 +1,5 @@
-package io.sampo.cluster.data.read;
+package io.sampo.runtime;
 
-import io.sampo.runtime.Scheduler;
-import io.sampo.storage.io.Hold;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,32 +7,35 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Repeats short tasks for the reads that are running, on one timer. A timer for each read would
- * keep its objects alive long after most reads have ended, and the collector would have to copy
- * them. Thread-safe.
+ * Repeats short tasks for the requests that are running, on one timer. A timer for each would wake
+ * a thread twice per request. It would also keep its objects alive long after most requests have
+ * ended, and the collector would have to copy them. Thread-safe.
  */
-final class ReadTicker {
-  /** Below the shortest idle time of a replica, which is a second. */
-  static final Duration INTERVAL = Duration.ofMillis(500);
+public final class SharedTimer {
 
   private final Scheduler scheduler;
+  private final Duration interval;
   private final Set<BooleanSupplier> tasks = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isTimerSet = new AtomicBoolean();
 
-  ReadTicker(Scheduler scheduler) {
+  public SharedTimer(Scheduler scheduler, Duration interval) {
+    this.interval = interval;
     this.scheduler = scheduler;
   }
 
-  /** Runs the task in every interval, until it returns false or the result is closed. */
-  Hold add(BooleanSupplier task) {
+  /** Runs the task in every interval, until it returns false or is removed. */
+  public void add(BooleanSupplier task) {
     tasks.add(task);
     setTimer();
-    return () -> tasks.remove(task);
+  }
+
+  public void remove(BooleanSupplier task) {
+    tasks.remove(task);
   }
 
   private void setTimer() {
     if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
-      scheduler.later(INTERVAL, this::tick);
+      scheduler.later(interval, this::tick);
     }
   }
 
