@@ -6,10 +6,10 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.routing.write.UpdateSelections;
 import io.sampo.cluster.data.strict.QueryCost;
 import io.sampo.cluster.data.strict.QueryCost.StoredVector;
 import io.sampo.cluster.data.strict.RateLimits;
-import io.sampo.cluster.data.strict.RequestCost;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
@@ -42,7 +42,7 @@ public record RateLimitStep(PointsApi points, RateLimits rates) implements Admis
       return chargeQueries(read.entry(), strict, search.queries(), read.options())
           .thenCompose(_ -> next.read(read));
     }
-    rates.read(read.entry().uuid(), strict, RequestCost.of(read.stages()));
+    rates.read(read.entry().uuid(), strict, QueryCost.ofStages(read.stages()));
     return next.read(read);
   }
 
@@ -58,7 +58,7 @@ public record RateLimitStep(PointsApi points, RateLimits rates) implements Admis
   @Override
   public ChangesApi.Request changes(
       CollectionEntry entry, StrictMode strict, ChangesApi.Request request) {
-    rates.read(entry.uuid(), strict, RequestCost.of(List.of(Filter.ALL)));
+    rates.read(entry.uuid(), strict, QueryCost.ofStages(List.of(Filter.ALL)));
     return request;
   }
 
@@ -114,22 +114,25 @@ public record RateLimitStep(PointsApi points, RateLimits rates) implements Admis
         : point.vectors().values().stream().mapToLong(vector -> QueryCost.of(vector) - 1).sum();
   }
 
-  /** Charges the total cost of the updates to the write rate limit, all or nothing. */
+  /** Charges one token per point, and at least one per update. It charges all or nothing. */
   private CompletionStage<?> chargeUpdates(
       CollectionEntry entry, StrictMode mode, List<UpdateRequest> updates) {
     var total = NOTHING;
     for (var update : updates) {
       total =
-          total.thenCompose(sum ->
-              matching(entry, update).thenApply(count -> sum + RequestCost.of(update, count)));
+          total.thenCompose(
+              sum -> countPoints(entry, update).thenApply(count -> sum + Math.max(1, count)));
     }
     return total.thenAccept(tokens -> rates.write(entry.uuid(), mode, tokens));
   }
 
-  private CompletionStage<Long> matching(CollectionEntry entry, UpdateRequest update) {
-    return RequestCost.filter(update)
-        .map(filter -> new PointRead.Count(filter, false, update.shardKey()))
-        .map(count -> points.read(entry.name(), count, ReadOptions.DEFAULT).exceptionally(_ -> 0L))
-        .orElse(NOTHING);
+  /** Returns the number of points that an update lists, or an estimate of those that it matches. */
+  private CompletionStage<Long> countPoints(CollectionEntry entry, UpdateRequest update) {
+    var ids = UpdateSelections.ids(update);
+    if (ids.isPresent()) {
+      return CompletableFuture.completedStage((long) ids.get().size());
+    }
+    var count = new PointRead.Count(update.filter(), false, update.shardKey());
+    return points.read(entry.name(), count, ReadOptions.DEFAULT).exceptionally(_ -> 0L);
   }
 }

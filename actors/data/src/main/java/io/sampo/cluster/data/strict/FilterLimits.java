@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,9 +192,8 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
       case Condition.Field field ->
           PayloadIndexRequirement.of(field)
               .ifPresent(need -> needed.accept(leaf.key(field.key()), need));
-      case Condition.IsEmpty(var key) ->
-          needed.accept(leaf.key(key), PayloadIndexRequirement.any());
-      case Condition.IsNull(var key) -> needed.accept(leaf.key(key), PayloadIndexRequirement.any());
+      case Condition.IsEmpty(var key) -> needed.accept(leaf.key(key), PayloadIndexRequirement.ANY);
+      case Condition.IsNull(var key) -> needed.accept(leaf.key(key), PayloadIndexRequirement.ANY);
       case Condition.HasId _,
           Condition.HasVector _,
           Condition.Slice _,
@@ -206,17 +204,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
   }
 
   private static void leaves(Filter filter, @Nullable JsonPath array, Consumer<Leaf> each) {
-    var shoulds = filter.minShould();
-    Stream.of(
-            filter.should(),
-            filter.must(),
-            filter.mustNot(),
-            shoulds == null ? null : shoulds.conditions())
-        .forEach(clause -> {
-          if (clause != null) {
-            clause.forEach(condition -> leaves(condition, array, each));
-          }
-        });
+    filter.conditions().forEach(condition -> leaves(condition, array, each));
   }
 
   private static void leaves(Condition condition, @Nullable JsonPath array, Consumer<Leaf> each) {

@@ -27,7 +27,8 @@ record PayloadIndexRequirement(List<Kind> kinds) {
   static final PayloadIndexRequirement MATCH =
       new PayloadIndexRequirement(Kind.KEYWORD, Kind.UUID, Kind.INTEGER_LOOKUP, Kind.BOOL);
 
-  private static final PayloadIndexRequirement ANY =
+  /** Any index serves {@code is_empty}, {@code is_null} and {@code values_count}. */
+  static final PayloadIndexRequirement ANY =
       new PayloadIndexRequirement(
           Kind.BOOL,
           Kind.DATETIME,
@@ -138,14 +139,6 @@ record PayloadIndexRequirement(List<Kind> kinds) {
   /** Returns the index type to recommend. */
   FieldType best() {
     return kinds.getFirst().type;
-  }
-
-  /**
-   * Returns a requirement that any payload index satisfies. Used for {@code is_empty} and {@code
-   * is_null} conditions.
-   */
-  static PayloadIndexRequirement any() {
-    return ANY;
   }
 
   private static Stream<PayloadIndexRequirement> match(Match match) {

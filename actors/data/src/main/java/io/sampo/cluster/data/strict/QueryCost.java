@@ -6,6 +6,7 @@ import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
 import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.cluster.data.query.QueryInputs;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import java.util.ArrayList;
@@ -47,6 +48,14 @@ public final class QueryCost {
       case VectorValue.Sparse(var indices, var _) ->
           Math.max(1, Math.ceilDiv(indices.length, SPARSE_DIMENSIONS_PER_TOKEN));
     };
+  }
+
+  /**
+   * Returns the cost of a read that is no query. Each stage costs one token, plus one for each
+   * condition of its filter.
+   */
+  public static long ofStages(List<Filter> stages) {
+    return stages.stream().mapToLong(filter -> 1 + FilterLimits.conditions(filter)).sum();
   }
 
   /** Returns the query's rate limit cost, counting one token per vector referenced by point id. */

@@ -11,7 +11,6 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.SearchParams;
@@ -259,34 +258,17 @@ public final class StrictMode {
   // ---- Updates
 
   public void check(UpdateRequest request) {
-    switch (request) {
-      case UpdateRequest.Upsert upsert -> {
-        atMost(limits.upsertMaxBatchsize(), upsert.points().size(), "upsert limit");
-        upsert.points().forEach(point -> check(point.vectors()));
-        guarded(upsert.filter());
-      }
-      case UpdateRequest.UpdateVectors update -> {
-        atMost(limits.upsertMaxBatchsize(), update.points().size(), "update limit");
-        update.points().forEach(point -> check(point.vectors()));
-        guarded(update.filter());
-      }
-      case UpdateRequest.DeleteVectors delete -> changed(delete.filter());
-      case UpdateRequest.Delete delete -> changed(delete.points());
-      case UpdateRequest.SetPayload set -> changed(set.points());
-      case UpdateRequest.OverwritePayload set -> changed(set.points());
-      case UpdateRequest.DeletePayload delete -> changed(delete.points());
-      case UpdateRequest.ClearPayload clear -> changed(clear.points());
+    if (request instanceof UpdateRequest.Upsert upsert) {
+      atMost(limits.upsertMaxBatchsize(), upsert.points().size(), "upsert limit");
+      upsert.points().forEach(point -> check(point.vectors()));
+      guarded(upsert.filter());
+    } else if (request instanceof UpdateRequest.UpdateVectors update) {
+      atMost(limits.upsertMaxBatchsize(), update.points().size(), "update limit");
+      update.points().forEach(point -> check(point.vectors()));
+      guarded(update.filter());
+    } else {
+      filters.check(request.filter(), limits.unindexedFilteringUpdate());
     }
-  }
-
-  private void changed(PointSelector points) {
-    if (points instanceof PointSelector.Matching(var filter)) {
-      changed(filter);
-    }
-  }
-
-  private void changed(@Nullable Filter filter) {
-    filters.check(filter, limits.unindexedFilteringUpdate());
   }
 
   /**

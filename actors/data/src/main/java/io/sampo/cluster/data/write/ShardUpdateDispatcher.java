@@ -78,15 +78,9 @@ public final class ShardUpdateDispatcher {
             : Purpose.UPDATE;
     var key = options.idempotencyKey();
     if (key != null) {
-      return send(
-          target,
-          parts,
-          new RetryContext(
-              RequestIds.of(
-                  key, options.originals().isEmpty() ? request : options.originals().getFirst()),
-              options.write(),
-              untilNanos,
-              purpose));
+      var original = options.originals().isEmpty() ? request : options.originals().getFirst();
+      var id = RequestIds.of(key, original);
+      return send(target, parts, new RetryContext(id, options.write(), untilNanos, purpose));
     }
     var id = ids.begin();
     return CompletableFuture.completedFuture(id)

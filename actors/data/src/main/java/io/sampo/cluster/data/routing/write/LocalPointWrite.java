@@ -37,8 +37,7 @@ record LocalPointWrite(
 
   /** Such an edit depends on whether its points have expired, so it is ordered with deletions. */
   static boolean editsExpiringPoints(UpdateRequest part, ReplicaSet set) {
-    return set.settings().expiry().isPresent()
-        && ReplicaWriteRequestFactory.editsListedPoints(part);
+    return set.settings().expiry().isPresent() && !UpdateSelections.editedIds(part).isEmpty();
   }
 
   CompletionStage<UpdateResult> run(Leader leader, BooleanSupplier mayBegin) {

@@ -43,33 +43,13 @@ final class ReplicaWriteRequestFactory {
 
   /** Returns true if the operation for a request depends on the stored points. */
   static boolean readsPoints(UpdateRequest request) {
-    return hasCondition(request) || editsNestedKeys(request);
+    return request.hasCondition() || editsNestedKeys(request);
   }
 
   private static boolean editsNestedKeys(UpdateRequest request) {
     return (request instanceof UpdateRequest.SetPayload set && set.key() != null)
         || (request instanceof UpdateRequest.DeletePayload delete
             && NestedPayloadEditResolver.isNested(delete.keys()));
-  }
-
-  /** Returns true if the request changes parts of points that it lists by id. */
-  static boolean editsListedPoints(UpdateRequest request) {
-    return !UpdateSelections.editedIds(request).isEmpty();
-  }
-
-  private static boolean hasCondition(UpdateRequest request) {
-    return switch (request) {
-      case UpdateRequest.Upsert(_, var mode, var filter, _) ->
-          mode != UpdateRequest.UpdateMode.UPSERT || filter != null;
-      case UpdateRequest.UpdateVectors(_, var filter, _) -> filter != null;
-      case UpdateRequest.Delete _,
-          UpdateRequest.DeleteVectors _,
-          UpdateRequest.SetPayload _,
-          UpdateRequest.OverwritePayload _,
-          UpdateRequest.DeletePayload _,
-          UpdateRequest.ClearPayload _ ->
-          UpdateSelections.ids(request).isEmpty();
-    };
   }
 
   /**
@@ -158,7 +138,7 @@ final class ReplicaWriteRequestFactory {
     var changed = selection.changed();
     return new ReplicaWriteRequest.Resolved(
         selection.operation(),
-        hasCondition(request)
+        request.hasCondition()
             ? new WriteEffect(
                 (long) changed.size(),
                 changed.isEmpty() ? null : changed.iterator().next(),

@@ -24,20 +24,19 @@ public final class UpdateSelections {
   private UpdateSelections() {}
 
   /** Returns the point ids of a request, or empty if it selects points by filter. */
-  static Optional<List<PointId>> ids(UpdateRequest request) {
-    return switch (request) {
-      case UpdateRequest.Upsert(var points, _, _, _) ->
-          Optional.of(points.stream().map(Point::id).toList());
-      case UpdateRequest.UpdateVectors(var points, _, _) ->
-          Optional.of(points.stream().map(PointVectors::id).toList());
-      case UpdateRequest.DeleteVectors(var ids, var filter, _, _) ->
-          filter == null ? Optional.of(ids == null ? List.of() : ids) : Optional.empty();
-      case UpdateRequest.Delete(var selector, _) -> ids(selector);
-      case UpdateRequest.SetPayload(_, var selector, _, _) -> ids(selector);
-      case UpdateRequest.OverwritePayload(_, var selector, _) -> ids(selector);
-      case UpdateRequest.DeletePayload(_, var selector, _) -> ids(selector);
-      case UpdateRequest.ClearPayload(var selector, _) -> ids(selector);
-    };
+  public static Optional<List<PointId>> ids(UpdateRequest request) {
+    if (request instanceof UpdateRequest.Upsert upsert) {
+      return Optional.of(upsert.points().stream().map(Point::id).toList());
+    }
+    if (request instanceof UpdateRequest.UpdateVectors update) {
+      return Optional.of(update.points().stream().map(PointVectors::id).toList());
+    }
+    if (request instanceof UpdateRequest.DeleteVectors(var ids, var filter, _, _)) {
+      return filter == null ? Optional.of(ids == null ? List.of() : ids) : Optional.empty();
+    }
+    return request.selector() instanceof PointSelector.Ids(var ids)
+        ? Optional.of(ids)
+        : Optional.empty();
   }
 
   /** Returns the ids that the request names and that must exist. */
@@ -82,12 +81,11 @@ public final class UpdateSelections {
         .flatMap(one -> one instanceof Condition.Sub(var inner) ? leaves(inner) : Stream.of(one));
   }
 
+  /** Returns true if a filter selects the points, rather than being a condition on listed ones. */
   static boolean hasFilter(UpdateRequest request) {
-    return !(request instanceof UpdateRequest.Upsert) && ids(request).isEmpty();
-  }
-
-  private static Optional<List<PointId>> ids(PointSelector selector) {
-    return selector instanceof PointSelector.Ids(var ids) ? Optional.of(ids) : Optional.empty();
+    return request.filter() != null
+        && !(request instanceof UpdateRequest.Upsert
+            || request instanceof UpdateRequest.UpdateVectors);
   }
 
   /** Returns the hash ranges of the points that are in all slices. */
