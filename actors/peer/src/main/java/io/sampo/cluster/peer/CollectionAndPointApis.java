@@ -121,7 +121,6 @@ record CollectionAndPointApis(
             settings.transfers(),
             self,
             settings.uuids(),
-            others::encodeFilter,
             upkeep.quotas(),
             capacity,
             new DiskSpaceCheck(peers, self, settings.diskBudget()),

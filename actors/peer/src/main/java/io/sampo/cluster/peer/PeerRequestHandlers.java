@@ -3,13 +3,14 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
-import io.sampo.cluster.data.remote.server.ReplicaFileServer;
+import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.server.ReplicationServer;
 import io.sampo.cluster.data.remote.server.ShardServer;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -18,6 +19,8 @@ import io.sampo.transfer.files.TransferRateLimiter;
 import io.sampo.transfer.points.FilteredPointSender;
 import io.sampo.transfer.points.PointStreamPacer;
 import io.sampo.transfer.points.ReplicaPointStreamer;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Starts the services that other peers call: replica reads and writes, file and point transfers,
@@ -46,7 +49,9 @@ record PeerRequestHandlers(
     var nanoTime = settings.nanoTime();
     var gathers = executors.gathers();
     var frozen = new ReplicaFileSnapshotStore(replicas, catalog, files.frozen(), nanoTime, gathers);
-    ReplicaFileServer.start(network, frozen, gathers);
+    network.onFileRequest(
+        PeerRpcService.FILE,
+        body -> CompletableFuture.supplyAsync(() -> readChunk(frozen, body), gathers));
     var fileCopy =
         new ReplicaFileCopier(new PeerFileClient(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
@@ -78,7 +83,7 @@ record PeerRequestHandlers(
             settings.memory(),
             settings.scheduler())
         .start(network);
-    ReplicationServer.start(network, replicas, replication, settings.scheduler(), gathers);
+    new ReplicationServer(replicas, replication, settings.scheduler(), gathers).start(network);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(
                 replicas,
@@ -91,5 +96,10 @@ record PeerRequestHandlers(
                 settings.scheduler(),
                 gathers))
         .start();
+  }
+
+  private static ByteBuffer readChunk(ReplicaFileSnapshotStore frozen, byte[] body) {
+    var request = FileChunkRequest.decode(body);
+    return frozen.read(request.transfer(), request.chunk());
   }
 }

@@ -48,7 +48,6 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -58,19 +57,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The collections API: reads use the local catalog, and changes go through the coordinator. */
 public final class CatalogBackedCollectionsApi implements CollectionsApi {
-  private static final Logger LOG = LoggerFactory.getLogger(CatalogBackedCollectionsApi.class);
 
   /** The maximum number of shards per collection; each costs files, CPU and memory. */
   private static final int MAX_SHARDS = 1024;
@@ -93,19 +88,27 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       ShardTransferSettings transfers,
       PeerId self,
       Supplier<UUID> ids,
-      Function<Filter, String> filters,
       NodeQuotaEnforcer quotas,
       ShardCreationMemoryCheck capacity,
       DiskSpaceCheck disks,
       ReshardingRequestHandler reshardings,
       InstantSource clock,
-      Scheduler scheduler) {}
+      Scheduler scheduler) {
+
+    CatalogPropagation propagation() {
+      return new CatalogPropagation(catalog, peers);
+    }
+
+    /** Commits a command, and completes when the live peers have applied it. */
+    CompletionStage<Boolean> executeEverywhere(CatalogCommand command, @Nullable Duration timeout) {
+      return propagation().after(commands.execute(command, timeout), timeout);
+    }
+  }
 
   private final Dependencies dependencies;
   private final ShardReadinessWaiter shards;
   private final ShardKeyManager keys;
   private final DeletionService deletions;
-  private final CatalogPropagation propagation;
 
   public CatalogBackedCollectionsApi(Dependencies dependencies, DeletionService deletions) {
     this.dependencies = dependencies;
@@ -113,17 +116,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     this.shards =
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
-    this.propagation = new CatalogPropagation(dependencies.catalog(), dependencies.peers());
-    this.keys =
-        new ShardKeyManager(
-            dependencies.catalog(),
-            dependencies.commands(),
-            dependencies.peers(),
-            shards,
-            dependencies.capacity(),
-            dependencies.disks(),
-            dependencies.ids(),
-            dependencies.scheduler());
+
+    this.keys = new ShardKeyManager(dependencies, shards);
   }
 
   @Override
@@ -202,11 +196,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private CompletionStage<Long> count(CollectionEntry entry, @Nullable ShardKeySelector selector) {
     return ScatterGather.over(
             dependencies.routes().of(entry.name()).readers(selector), ReadOptions.DEFAULT)
-        .ask(
-            _ -> new ShardReadRequest.Count(Filter.ALL, true),
-            (_, count) -> count,
-            Deadline.in("Info", COUNT_TIMEOUT))
-        .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+        .count(Filter.ALL, true, Deadline.in("Info", COUNT_TIMEOUT));
   }
 
   @Override
@@ -235,22 +225,16 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     var hosts =
         ReplicaPlacement.withoutListeners(
             peers.staying(), dependencies.catalog().state().listeners());
-    return create(
-        collection,
+    var config =
         dependencies
             .defaults()
-            .apply(settings, peers.known().size(), hosts.size(), dependencies.clock().instant()),
-        timeout);
+            .apply(settings, peers.known().size(), hosts.size(), dependencies.clock().instant());
+    return RejectedException.catching(() -> create(collection, config, timeout));
   }
 
   private CompletionStage<Boolean> create(
       String collection, CollectionConfig config, @Nullable Duration timeout) {
-    CatalogCommand.CreateCollection command;
-    try {
-      command = creation(collection, config);
-    } catch (RejectedException e) {
-      return CompletableFuture.failedStage(e);
-    }
+    var command = creation(collection, config);
     var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     return dependencies
         .commands()
@@ -297,18 +281,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   public CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
     var group = ShardReadinessWaiter.Group.all(uuid);
     var opened = shards.awaitInitialized(group, limit).thenCompose(_ -> shards.opened(group));
-    return shards
-        .propagatedAfter(opened, () -> limit)
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> {
-          LOG.info(
-              "Collection {} was created but is not ready on all peers yet: {}",
-              collection,
-              failure.toString());
-          return null;
-        });
+    return shards.awaitReady("Collection " + collection, opened, () -> limit);
   }
 
   /** Completes when a replica that is assigned to this peer has opened. */
@@ -319,7 +292,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> update(
       String collection, CollectionDiff diff, @Nullable Duration timeout) {
-    return executeEverywhere(new CatalogCommand.UpdateCollection(collection, diff), timeout);
+    return dependencies.executeEverywhere(
+        new CatalogCommand.UpdateCollection(collection, diff), timeout);
   }
 
   @Override
@@ -330,12 +304,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> changeAliases(
       List<AliasAction> actions, @Nullable Duration timeout) {
-    return executeEverywhere(new CatalogCommand.ChangeAliases(actions), timeout);
-  }
-
-  private CompletionStage<Boolean> executeEverywhere(
-      CatalogCommand command, @Nullable Duration timeout) {
-    return propagation.after(dependencies.commands().execute(command, timeout), timeout);
+    return dependencies.executeEverywhere(new CatalogCommand.ChangeAliases(actions), timeout);
   }
 
   @Override
@@ -379,7 +348,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       NewShardKey key,
       @Nullable Duration timeout,
       UnaryOperator<CatalogCommand> wrap) {
-    return keys.create(collection, key, timeout, wrap);
+    return RejectedException.catching(() -> keys.create(collection, key, timeout, wrap));
   }
 
   @Override
@@ -399,8 +368,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
                   entry,
                   change.withDefaultMethod(dependencies.transfers().method()),
                   dependencies.peers().known(),
-                  peer -> dependencies.peers().allows(PeerUse.WORK, peer),
-                  dependencies.filters());
+                  peer -> dependencies.peers().allows(PeerUse.WORK, peer));
           return ReplicaChangeCheck.run(
                   dependencies.catalog().state(), command, dependencies.probe())
               .thenCompose(_ -> dependencies.commands().execute(command, timeout));
@@ -482,7 +450,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     return dependencies
         .commands()
         .execute(command, timeout)
-        .thenCompose(_ -> propagation.await(remaining.get().timeout()))
+        .thenCompose(_ -> dependencies.propagation().await(remaining.get().timeout()))
         .thenCompose(_ -> about(collection, entry -> schemas.await(entry, remaining.get())));
   }
 }

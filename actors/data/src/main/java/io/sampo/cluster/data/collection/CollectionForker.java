@@ -78,7 +78,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
                   name, limit.minusNanos(dependencies.scheduler().nanoTime() - startNanos));
             })
             .thenApply(_ -> true);
-    return new CatalogPropagation(catalog, dependencies.peers()).after(forked, timeout);
+    return dependencies.propagation().after(forked, timeout);
   }
 
   /** With {@code prevent_unoptimized}, the copied points that have no index yet are hidden. */

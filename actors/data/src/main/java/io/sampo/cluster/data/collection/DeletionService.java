@@ -56,7 +56,8 @@ public record DeletionService(
         key == null
             ? new CatalogCommand.DeleteCollection(collection, keptFrom)
             : new CatalogCommand.DropShardKey(collection, key, keptFrom);
-    return execute(command, timeout)
+    return dependencies
+        .executeEverywhere(command, timeout)
         .thenApply(existed -> {
           if (existed) {
             LOG.info(
@@ -161,7 +162,8 @@ public record DeletionService(
     }
     var ids = deletions.stream().map(KeptDeletion::id).toList();
     var names = deletions.stream().map(kept -> describe(kept.collection(), kept.key())).toList();
-    return execute(new CatalogCommand.PurgeDeleted(ids), timeout)
+    return dependencies
+        .executeEverywhere(new CatalogCommand.PurgeDeleted(ids), timeout)
         .thenApply(found -> {
           if (found) {
             LOG.info("Purged the deleted {}, because {}", String.join(", ", names), reason);
@@ -185,11 +187,6 @@ public record DeletionService(
                     || (isLow && kept.peers().contains(dependencies.self().value())))
             .toList();
     var _ = purge(due, isLow ? "the disk is low" : "its time is over", null);
-  }
-
-  private CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
-    return new CatalogPropagation(dependencies.catalog(), dependencies.peers())
-        .after(dependencies.commands().execute(command, timeout), timeout);
   }
 
   private Instant expiry(KeptDeletion kept) {

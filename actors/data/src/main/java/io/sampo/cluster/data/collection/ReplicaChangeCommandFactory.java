@@ -1,11 +1,13 @@
 package io.sampo.cluster.data.collection;
 
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
@@ -14,7 +16,6 @@ import io.sampo.transfer.model.TransferMethod;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +27,16 @@ final class ReplicaChangeCommandFactory {
    * Validates the request and builds its command.
    *
    * @param known all peers of the cluster
-   * @param filters encodes a filter in the peer wire format
    * @throws RejectedException if the request is invalid
    */
   static CatalogCommand command(
       CollectionEntry entry,
       ReplicaChangeRequest change,
       List<PeerId> known,
-      Predicate<PeerId> alive,
-      Function<Filter, String> filters) {
+      Predicate<PeerId> alive) {
     return switch (change) {
       case ReplicaChangeRequest.Transfer transfer -> start(entry, transfer, known);
-      case ReplicaChangeRequest.CopyPoints copy -> copy(entry, copy, alive, filters);
+      case ReplicaChangeRequest.CopyPoints copy -> copy(entry, copy, alive);
       case ReplicaChangeRequest.Abort(var route) ->
           new CatalogCommand.AbortTransfer(
               entry.uuid(), runningTransfer(entry, route).number(), "user request");
@@ -45,7 +44,7 @@ final class ReplicaChangeCommandFactory {
       case ReplicaChangeRequest.Drop(var shard, var peer) -> {
         exists(entry, shard);
         if (!known.contains(peer) && entry.stateAt(peer, shard).isEmpty()) {
-          throw rejected("Peer " + peer + " does not exist");
+          throw badRequest("Peer " + peer + " does not exist");
         }
         yield new CatalogCommand.DropReplica(entry.uuid(), shard, peer);
       }
@@ -58,15 +57,12 @@ final class ReplicaChangeCommandFactory {
     exists(entry, route.shard());
     for (var peer : List.of(route.to(), route.from())) {
       if (!known.contains(peer)) {
-        throw rejected("Peer " + peer + " does not exist");
+        throw badRequest("Peer " + peer + " does not exist");
       }
     }
     notResharding(transfer.method());
     if (route.toShard() != null) {
-      throw rejected(
-          ("Target shard %s can only be set for ReshardingStreamRecords or filtered streaming"
-                  + " records transfers")
-              .formatted(route.toShard()));
+      throw misplacedTarget(route.toShard());
     }
     return new CatalogCommand.StartTransfer(
         entry.uuid(),
@@ -79,20 +75,17 @@ final class ReplicaChangeCommandFactory {
   }
 
   private static CatalogCommand copy(
-      CollectionEntry entry,
-      ReplicaChangeRequest.CopyPoints copy,
-      Predicate<PeerId> alive,
-      Function<Filter, String> filters) {
+      CollectionEntry entry, ReplicaChangeRequest.CopyPoints copy, Predicate<PeerId> alive) {
     var from = shards(entry, copy.from());
     var to = shards(entry, copy.to());
     if (from.size() != 1) {
-      throw rejected(
+      throw badRequest(
           "Shard key %s has %d shards, and points are copied from one only"
               .formatted(copy.from().shown(), from.size()));
     }
     var targets = to.stream().flatMap(shard -> entry.replicas(shard).keySet().stream()).toList();
     if (targets.size() != 1) {
-      throw rejected(
+      throw badRequest(
           "Shard key %s has %d replicas, and points are copied to one only"
               .formatted(copy.to().shown(), targets.size()));
     }
@@ -106,7 +99,7 @@ final class ReplicaChangeCommandFactory {
                     .thenComparing(peer -> !peer.equals(target)))
             .toList();
     if (sources.isEmpty()) {
-      throw rejected("Shard %s has no active replica".formatted(source));
+      throw badRequest("Shard %s has no active replica".formatted(source));
     }
     return new CatalogCommand.CopyPoints(
         entry.uuid(),
@@ -114,14 +107,14 @@ final class ReplicaChangeCommandFactory {
         sources.getFirst(),
         to.getFirst(),
         target,
-        filters.apply(copy.filter()));
+        FilterCodec.write(copy.filter()));
   }
 
   private static List<ShardId> shards(CollectionEntry entry, ShardKey key) {
     return entry
         .key(key)
         .orElseThrow(() ->
-            rejected(
+            badRequest(
                 "Sharding key %s does not exist for collection %s"
                     .formatted(key.shown(), entry.name())))
         .shardIds();
@@ -168,14 +161,11 @@ final class ReplicaChangeCommandFactory {
     var before = runningTransfer(entry, route);
     notResharding(asked);
     if (before.toShard() != null && asked != TransferMethod.STREAM_RECORDS) {
-      throw rejected(
-          ("Target shard %s can only be set for ReshardingStreamRecords or filtered streaming"
-                  + " records transfers")
-              .formatted(before.toShard()));
+      throw misplacedTarget(before.toShard());
     }
     var method = method(asked, true);
     if (method == before.method()) {
-      throw rejected(
+      throw badRequest(
           "Cannot restart transfer for shard %s from %s to %s, its configuration did not change"
               .formatted(route.shard(), route.from(), route.to()));
     }
@@ -184,11 +174,13 @@ final class ReplicaChangeCommandFactory {
 
   private static void exists(CollectionEntry entry, ShardId shard) {
     if (!entry.shards().containsKey(shard.value())) {
-      throw rejected("Shard %s of %s does not exist".formatted(shard, entry.name()));
+      throw badRequest("Shard %s of %s does not exist".formatted(shard, entry.name()));
     }
   }
 
-  private static RejectedException rejected(String reason) {
-    return RejectedException.badRequest(reason);
+  private static RejectedException misplacedTarget(Object shard) {
+    return badRequest(
+        "Target shard %s can only be set for ReshardingStreamRecords or filtered streaming records transfers"
+            .formatted(shard));
   }
 }

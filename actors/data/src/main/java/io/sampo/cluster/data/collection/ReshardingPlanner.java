@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.collection;
 
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -47,15 +49,15 @@ final class ReshardingPlanner {
           throw new RejectedException(rejection);
         });
     if (start.up() != null && start.up() != up) {
-      throw rejected(
+      throw badRequest(
           "direction contradicts the change from %d to %d shards".formatted(shards.size(), target));
     }
     var wanted = start.peer();
     if (wanted != null && !known.contains(wanted)) {
-      throw rejected("Peer " + wanted + " does not exist");
+      throw badRequest("Peer " + wanted + " does not exist");
     }
     if (wanted != null && up && !alive.contains(wanted)) {
-      throw rejected("Peer " + wanted + " cannot be reached now");
+      throw badRequest("Peer " + wanted + " cannot be reached now");
     }
     var preference =
         Comparator.comparing((PeerId peer) -> !peer.equals(wanted))
@@ -146,9 +148,5 @@ final class ReshardingPlanner {
       return List.of(asked);
     }
     return entry.holders(removed, state -> state == ReplicaState.ACTIVE).limit(1).toList();
-  }
-
-  private static RejectedException rejected(String reason) {
-    return RejectedException.badRequest(reason);
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.collection;
 
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -69,7 +71,9 @@ public record ReshardingRequestHandler(
     return awaitRollback(entry, half)
         .thenCompose(_ -> {
           var current =
-              entry(catalog.state(), entry.uuid())
+              catalog
+                  .state()
+                  .collection(entry.uuid())
                   .orElseThrow(
                       () -> new RejectedException(Rejection.NotFound.collection(entry.name())));
           if (rollsBack(current)) {
@@ -100,7 +104,10 @@ public record ReshardingRequestHandler(
     return catalog
         .await(
             state ->
-                entry(state, entry.uuid()).filter(ReshardingRequestHandler::rollsBack).isEmpty(),
+                state
+                    .collection(entry.uuid())
+                    .filter(ReshardingRequestHandler::rollsBack)
+                    .isEmpty(),
             limit)
         .exceptionally(_ -> null);
   }
@@ -115,7 +122,7 @@ public record ReshardingRequestHandler(
   }
 
   private static RejectedException aborted(CollectionEntry entry) {
-    return rejected("resharding is not in progress for collection " + entry.name() + ABORTED);
+    return badRequest("resharding is not in progress for collection " + entry.name() + ABORTED);
   }
 
   private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {
@@ -126,7 +133,7 @@ public record ReshardingRequestHandler(
     }
     for (var one : new ShardId[] {shard, to}) {
       if (!entry.shards().containsKey(one.value())) {
-        throw rejected("Shard %s of %s does not exist".formatted(one, entry.name()));
+        throw badRequest("Shard %s of %s does not exist".formatted(one, entry.name()));
       }
     }
     return CompletableFuture.completedFuture(true);
@@ -149,7 +156,7 @@ public record ReshardingRequestHandler(
       return CompletableFuture.completedFuture(true);
     }
     if (step == ReshardingControlRequest.Step.POINTS_MIGRATED && !running.up() && shard == null) {
-      throw rejected("shard ID must be specified when resharding down");
+      throw badRequest("shard ID must be specified when resharding down");
     }
     return catalog
         .await(
@@ -158,7 +165,9 @@ public record ReshardingRequestHandler(
                     .map(now -> hasReached(now.stage(), step))
                     .orElse(true),
             Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT))
-        .exceptionallyCompose(_ -> reject(stageNotReachedMessage(entry, running, step)))
+        .exceptionally(_ -> {
+          throw badRequest(stageNotReachedMessage(entry, running, step));
+        })
         .thenApply(_ -> {
           if (isAborted(entry.uuid(), running.number())) {
             throw aborted(entry);
@@ -180,20 +189,18 @@ public record ReshardingRequestHandler(
 
   private static Optional<ReshardingEntry> running(
       CatalogState state, UUID collection, long number) {
-    return entry(state, collection)
+    return state
+        .collection(collection)
         .map(CollectionEntry::resharding)
         .filter(now -> now.number() == number);
-  }
-
-  private static Optional<CollectionEntry> entry(CatalogState state, UUID collection) {
-    return state.collection(collection);
   }
 
   private boolean isAborted(UUID collection, long number) {
     var state = catalog.state();
     return running(state, collection, number)
         .map(ReshardingEntry::rollsBack)
-        .orElseGet(() -> entry(state, collection).filter(now -> now.ring() >= number).isEmpty());
+        .orElseGet(
+            () -> state.collection(collection).filter(now -> now.ring() >= number).isEmpty());
   }
 
   private static boolean hasReached(ReshardingStage stage, ReshardingControlRequest.Step step) {
@@ -267,13 +274,5 @@ public record ReshardingRequestHandler(
     return mover
         .clean(shard)
         .thenCompose(all -> all ? CompletableFuture.<Void>completedFuture(null) : clean(shard));
-  }
-
-  private static RejectedException rejected(String reason) {
-    return RejectedException.badRequest(reason);
-  }
-
-  private static <T> CompletionStage<T> reject(String reason) {
-    return CompletableFuture.failedFuture(rejected(reason));
   }
 }

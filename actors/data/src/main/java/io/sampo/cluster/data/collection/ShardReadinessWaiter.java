@@ -17,9 +17,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Waits for newly created shards to become usable. Stages may fail with a {@code TimeoutException}.
@@ -30,6 +33,8 @@ record ShardReadinessWaiter(
     ClusterMembershipView peers,
     ActorRef<LocalReplicaManager.Command> host,
     PeerId self) {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardReadinessWaiter.class);
+
   /** A subset of one collection's shards. */
   record Group(UUID collection, Function<CollectionEntry, List<ShardId>> shards) {
     static Group all(UUID collection) {
@@ -83,5 +88,24 @@ record ShardReadinessWaiter(
         .thenCompose(index -> peers.awaitCatalog(index, limit.get()))
         .thenCompose(_ -> step)
         .thenApply(_ -> null);
+  }
+
+  /**
+   * Like {@link #propagatedAfter}, but only logs a failure or a timeout, because the shards exist
+   * and become ready in the background.
+   *
+   * @param name what the shards belong to, as the subject of a sentence
+   */
+  CompletionStage<Void> awaitReady(
+      String name, CompletionStage<?> opened, Supplier<Duration> limit) {
+    return propagatedAfter(opened, limit)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(limit.get().toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> {
+          LOG.info(
+              "{} was created but is not ready on all peers yet: {}", name, failure.toString());
+          return null;
+        });
   }
 }

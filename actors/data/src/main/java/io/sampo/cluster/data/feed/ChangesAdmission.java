@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.feed;
 
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -126,9 +128,5 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
               "the cursor is of an earlier collection with this name, or of another cluster")
           : badRequest("the cursor belongs to another collection");
     }
-  }
-
-  private static RejectedException badRequest(String what) {
-    return RejectedException.badRequest(what);
   }
 }

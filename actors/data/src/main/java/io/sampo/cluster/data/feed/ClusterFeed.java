@@ -160,7 +160,7 @@ public final class ClusterFeed implements OperationFeed {
         return result;
       }
       from = page.next();
-      waiter.await(round, !page.unavailable().isEmpty(), deadline);
+      waiter.await(round, !page.unavailable().isEmpty(), deadline, new CompletableFuture<>());
     }
   }
 

@@ -40,15 +40,10 @@ final class FeedWaiter {
   }
 
   /**
-   * Waits until another round may find more, or until the deadline.
+   * Waits until another round may find more, until the deadline, or until {@code stop} completes.
    *
    * @param retries true if a shard was unavailable, which limits the wait to {@link #RETRY_DELAY}
    */
-  void await(FeedRound round, boolean retries, Deadline deadline) {
-    await(round, retries, deadline, new CompletableFuture<>());
-  }
-
-  /** Also stops waiting when {@code stop} completes. */
   void await(FeedRound round, boolean retries, Deadline deadline, CompletableFuture<?> stop) {
     var cursor = round.plan().cursor();
     var byPeer = new HashMap<PeerId, Map<ShardId, VersionVector>>();

@@ -7,9 +7,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,36 +16,29 @@ import java.util.Optional;
 public final class ShardKeyMapping {
   private ShardKeyMapping() {}
 
-  /** Returns the key of the shard in a folder, if the file beside it has one. */
+  /** Returns the key of the shard in a folder, if the file beside it is intact and has one. */
   public static Optional<ShardKey> keyOf(Disk disk, Path shard) {
-    return read(disk, shard.resolveSibling("")).entrySet().stream()
-        .filter(key -> key.getValue().contains(ShardFolders.shardOf(shard).value()))
-        .map(Map.Entry::getKey)
-        .findAny();
-  }
-
-  /** Returns the shards of each key, or nothing if the file is missing or damaged. */
-  private static Map<ShardKey, List<Integer>> read(Disk disk, Path folder) {
     JsonNode entries;
     try {
       entries =
           JsonMappers.PLAIN.readTree(
-              disk.read(folder.resolve(CollectionInfoFileWriter.KEY_MAPPING)));
+              disk.read(shard.resolveSibling(CollectionInfoFileWriter.KEY_MAPPING)));
     } catch (IOException _) {
-      return Map.of();
+      return Optional.empty();
     } catch (StorageException e) {
       e.throwUnlessDamage();
-      return Map.of();
+      return Optional.empty();
     }
-    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
     for (var entry : entries) {
-      var key = entry.path("key");
-      keys.put(
-          key.isNumber()
-              ? new ShardKey.Num(key.bigIntegerValue().longValue())
-              : new ShardKey.Name(key.asText()),
-          entry.path("shard_ids").valueStream().map(JsonNode::asInt).toList());
+      int number = ShardFolders.shardOf(shard).value();
+      if (entry.path("shard_ids").valueStream().anyMatch(id -> id.asInt() == number)) {
+        var key = entry.path("key");
+        return Optional.of(
+            key.isNumber()
+                ? new ShardKey.Num(key.bigIntegerValue().longValue())
+                : new ShardKey.Name(key.asText()));
+      }
     }
-    return keys;
+    return Optional.empty();
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.incarnation;
 
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
@@ -206,7 +208,7 @@ public record ShardIncarnations(
     var inSync = replicas.stream().filter(Replica::inSync).toList();
     for (var replica : inSync) {
       if (!replica.isLost()) {
-        throw rejected(
+        throw badRequest(
             "Shard %s has a healthy in-sync replica on peer %s".formatted(shard, replica.peer()));
       }
     }
@@ -215,9 +217,9 @@ public record ShardIncarnations(
             .filter(replica -> replica.peer().equals(peer))
             .findAny()
             .orElseThrow(
-                () -> rejected("Peer %s has no replica of shard %s".formatted(peer, shard)));
+                () -> badRequest("Peer %s has no replica of shard %s".formatted(peer, shard)));
     if (!chosen.isOpen()) {
-      throw rejected(
+      throw badRequest(
           "The replica of shard %s on peer %s is down or set aside".formatted(shard, peer));
     }
     if (!peers.isUpToDate()) {
@@ -256,9 +258,5 @@ public record ShardIncarnations(
         .collection(id.collection())
         .orElseThrow(
             () -> RejectedException.notFound("A collection was deleted during its restore"));
-  }
-
-  private static RejectedException rejected(String reason) {
-    return RejectedException.badRequest(reason);
   }
 }

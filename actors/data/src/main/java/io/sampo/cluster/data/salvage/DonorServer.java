@@ -1,10 +1,11 @@
 package io.sampo.cluster.data.salvage;
 
+import static io.sampo.storage.model.RejectedException.shardUnavailable;
+
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.salvage.Remains;
 import io.sampo.storage.salvage.Remnant;
@@ -50,7 +51,7 @@ final class DonorServer {
     var id = inquiry.id();
     var entry = context.require(id);
     if (!inquiry.equals(SalvageCalls.Inquiry.of(entry, id.shard()))) {
-      throw unavailable("the peers have different metadata");
+      throw shardUnavailable("the peers have different metadata");
     }
     close(id);
     var scratch = context.copies().newScratch();
@@ -73,7 +74,7 @@ final class DonorServer {
     var folder = context.folder(id);
     var replica = context.replicas().find(id).orElse(null);
     if (replica == null && entry.stateAt(context.self(), id.shard()).isPresent()) {
-      throw unavailable("the replica is still opening");
+      throw shardUnavailable("the replica is still opening");
     }
     if (replica == null || context.files().isOutdated(id)) {
       return Optional.empty();
@@ -88,7 +89,7 @@ final class DonorServer {
 
   private Donation donation(ReplicaId id) {
     return Optional.ofNullable(open.get(id))
-        .orElseThrow(() -> unavailable("a peer has restarted during the salvage"));
+        .orElseThrow(() -> shardUnavailable("a peer has restarted during the salvage"));
   }
 
   private boolean keep(ReplicaId id) {
@@ -123,7 +124,7 @@ final class DonorServer {
             .replicas()
             .find(id)
             .filter(found -> found.state().isActive())
-            .orElseThrow(() -> unavailable("the replica is not in sync"));
+            .orElseThrow(() -> shardUnavailable("the replica is not in sync"));
     var scratch = context.copies().newScratch();
     try {
       Futures.join(replica.files().freeze(scratch));
@@ -135,16 +136,12 @@ final class DonorServer {
                 .verifyBlock(
                     scratch.relativize(damaged.get().file()).toString(),
                     damaged.get().offsetBytes()));
-        throw unavailable("the replica is damaged");
+        throw shardUnavailable("the replica is damaged");
       }
       return Inventory.readManifest(disk, scratch).orElseThrow().replicaState();
     } finally {
       context.copies().discard(scratch);
     }
-  }
-
-  private static RejectedException unavailable(String reason) {
-    return RejectedException.shardUnavailable(reason);
   }
 
   /** Remains that a keeper is reading. */
@@ -174,7 +171,7 @@ final class DonorServer {
       if (index == 0) {
         rest = remains.remnants().iterator();
       } else if (index != nextPage) {
-        throw unavailable("another salvage has begun");
+        throw shardUnavailable("another salvage has begun");
       }
       nextPage = index + 1;
       reads++;

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.salvage;
 
+import static io.sampo.storage.model.RejectedException.badRequest;
+
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
@@ -70,7 +72,8 @@ public final class SalvageService implements SalvageApi {
                   .require(id)
                   .holders(shard, ReplicaState::isActive)
                   .findFirst()
-                  .orElseThrow(() -> rejected("Shard %s has no in-sync replica".formatted(shard)));
+                  .orElseThrow(
+                      () -> badRequest("Shard %s has no in-sync replica".formatted(shard)));
           var order = new SalvageCalls.Order(id, options.dryRun(), options.keepUncertain());
           return report(keeper, context.ask(keeper, SalvageCalls.RUN, order));
         },
@@ -97,13 +100,13 @@ public final class SalvageService implements SalvageApi {
   private synchronized SalvageCalls.Outcome run(SalvageCalls.Order order) {
     var id = order.id();
     if (!context.isKeeper(id)) {
-      throw rejected(
+      throw badRequest(
           "Shard %s needs no salvage: it has an in-sync replica that is not set aside"
               .formatted(id.shard()));
     }
     boolean isOutdated = context.files().isOutdated(id);
     if (isOutdated && !order.keepUncertain()) {
-      throw rejected(
+      throw badRequest(
           "The files of shard %s are from another moment than the cluster's metadata, so all their points are uncertain. Pass --keep-uncertain to serve them"
               .formatted(id.shard()));
     }
@@ -175,10 +178,6 @@ public final class SalvageService implements SalvageApi {
     } finally {
       host.accept(new LocalReplicaManager.Command.Release(id));
     }
-  }
-
-  private static RejectedException rejected(String reason) {
-    return RejectedException.badRequest(reason);
   }
 
   /** Tries to repair a replica for as long as it is set aside. */

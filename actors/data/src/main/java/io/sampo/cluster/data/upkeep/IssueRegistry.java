@@ -136,7 +136,9 @@ public final class IssueRegistry {
 
   /** Records that a peer's replica differs from the local one. */
   public void differs(ReplicaId replica, PeerId peer, PeerId self) {
-    entry(catalog.get(), replica)
+    catalog
+        .get()
+        .collection(replica.collection())
         .ifPresent(entry ->
             differing.put(
                 new Pair(replica, peer),
@@ -154,10 +156,6 @@ public final class IssueRegistry {
     linkedBackups = Map.copyOf(reasons);
   }
 
-  private static Optional<CollectionEntry> entry(CatalogState state, ReplicaId replica) {
-    return state.collection(replica.collection());
-  }
-
   /** Returns the current issues and drops resolved ones. */
   public List<Issue> list() {
     var state = catalog.get();
@@ -165,7 +163,8 @@ public final class IssueRegistry {
     differing
         .keySet()
         .removeIf(pair ->
-            entry(state, pair.replica())
+            state
+                .collection(pair.replica().collection())
                 .flatMap(entry -> entry.stateAt(pair.peer(), pair.replica().shard()))
                 .isEmpty());
     var all = new ArrayList<Issue>(faults.get());
@@ -177,7 +176,8 @@ public final class IssueRegistry {
     all.addAll(damagedFiles.list());
     all.addAll(keptFiles.list(clock.instant()));
     for (var loss : PossibleLoss.recordedIn(state)) {
-      entry(state, loss.shard())
+      state
+          .collection(loss.shard().collection())
           .map(entry ->
               new Issue.MissingPoints(
                   entry.name(), loss.shard().shard().value(), loss.cause(), clock.instant()))

@@ -1,13 +1,11 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,11 +20,15 @@ record IndexingWaiter(ShardTransport peers, Catalog catalog, Scheduler scheduler
   private static final Duration POLL = Duration.ofMillis(200);
 
   /** Also completes if the replica does not respond or index, and after {@link #TIMEOUT}. */
-  CompletionStage<Void> await(PeerId peer, CollectionEntry entry, ShardId shard) {
+  CompletionStage<Void> await(PeerId peer, ReplicaId replica) {
+    var entry = catalog.state().collection(replica.collection()).orElse(null);
+    if (entry == null) {
+      return CompletableFuture.completedFuture(null);
+    }
     var params = entry.config().params();
     int vectors = params.vectors().byName().size() + params.sparseVectors().size();
     var done = new CompletableFuture<Void>();
-    poll(peer, entry.replica(shard), vectors, Long.MAX_VALUE, done);
+    poll(peer, replica, vectors, Long.MAX_VALUE, done);
     return scheduler.within(TIMEOUT, done).exceptionally(_ -> null);
   }
 

@@ -78,12 +78,7 @@ public record PeerReshardingClient(
 
   @Override
   public CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica) {
-    return catalog
-        .state()
-        .collection(replica.collection())
-        .map(entry ->
-            new IndexingWaiter(peers, catalog, scheduler).await(peer, entry, replica.shard()))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return new IndexingWaiter(peers, catalog, scheduler).await(peer, replica);
   }
 
   @Override

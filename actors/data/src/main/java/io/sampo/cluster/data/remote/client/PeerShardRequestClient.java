@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -29,7 +28,6 @@ import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteOptions;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
@@ -111,11 +109,6 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
     return ask(peer, replica, new ReplicationRequest.GetReceipts(of), "Update", RECEIPTS_TIMEOUT)
         .thenApply(Receipts::toList);
-  }
-
-  @Override
-  public String encodeFilter(Filter filter) {
-    return FilterCodec.write(filter);
   }
 
   /** Merges versioned points and tombstones into a peer's replica, by last-write-wins. */

@@ -128,9 +128,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
         .state()
         .collection(target.collection())
         .filter(entry -> !entry.restoresRedundancy(transfer.number()))
-        .map(entry ->
-            new IndexingWaiter(peers, catalog, scheduler)
-                .await(transfer.to(), entry, target.shard()))
+        .map(_ -> new IndexingWaiter(peers, catalog, scheduler).await(transfer.to(), target))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 

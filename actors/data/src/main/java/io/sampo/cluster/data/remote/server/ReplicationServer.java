@@ -55,18 +55,8 @@ public final class ReplicationServer {
   private final Scheduler scheduler;
   private final Executor executor;
 
-  /** Starts serving; large batches are decoded on {@code executor}. */
-  public static void start(
-      PeerNetwork network,
-      ReplicaRegistry replicas,
-      ReplicationComponents replication,
-      Scheduler scheduler,
-      Executor executor) {
-    var server = new ReplicationServer(replicas, replication, scheduler, executor);
-    network.onTwoPhaseRequest(PeerRpcService.COPY, server::take);
-  }
-
-  ReplicationServer(
+  /** Creates the server; large batches are decoded on {@code executor}. */
+  public ReplicationServer(
       ReplicaRegistry replicas,
       ReplicationComponents replication,
       Scheduler scheduler,
@@ -76,6 +66,10 @@ public final class ReplicationServer {
     this.catchUp = replication.catchUp();
     this.scheduler = scheduler;
     this.executor = executor;
+  }
+
+  public void start(PeerNetwork network) {
+    network.onTwoPhaseRequest(PeerRpcService.COPY, this::take);
   }
 
   private InterimAndFinalResponse take(byte[] body) {

@@ -4,7 +4,6 @@ import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteOptions;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateResult;
@@ -35,11 +34,6 @@ public interface RemoteShardClient {
 
   /** Fetches a replica's receipts of one request. */
   default CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
-    throw new IllegalStateException("there are no other peers");
-  }
-
-  /** Encodes a filter in the peer wire format. */
-  default String encodeFilter(Filter filter) {
     throw new IllegalStateException("there are no other peers");
   }
 
