@@ -116,7 +116,7 @@ final class ClusterMetadataServices implements MetadataServices {
     removed = parts.removal().isSet();
 
     others = new OtherPeers(parts, () -> removed);
-    peers = others.view();
+    peers = others.view;
     reporter = new MemberReporter(peers);
     throttle =
         new TransferRateLimiter(
@@ -126,15 +126,14 @@ final class ClusterMetadataServices implements MetadataServices {
 
     control = new ControlPlaneWiring(parts, others);
     status = newStatusService();
-    demand =
-        RecoveryDemand.start(others.controlCalls(), control::controlPeers, settings.nanoTime());
-    placement = new RecoveryAndBalancerWiring(parts, others, control.commands(), status, demand);
+    demand = RecoveryDemand.start(others.controlCalls, control::controlPeers, settings.nanoTime());
+    placement = new RecoveryAndBalancerWiring(parts, others, control.commands, status, demand);
     var survey = parts.contacts().survey();
     var member =
         new RunningMember(
             group, metadata, parts.lineage(), parts.setup().flags(), survey, settings.scheduler());
     move = new MoveAnnouncer(member, parts.setup().version(), parts.contacts().joins());
-    heartbeats = new HeartbeatLoop(parts, others, control.controlPlane(), status, move);
+    heartbeats = new HeartbeatLoop(parts, others, control.controlPlane, status, move);
 
     membership = startMembership();
     startAdmission();
@@ -149,7 +148,7 @@ final class ClusterMetadataServices implements MetadataServices {
         new PeerStatusService.Dependencies(
             group,
             metadata,
-            others.controlCalls(),
+            others.controlCalls,
             parts.self(),
             parts.setup().version(),
             settings.diskBudget(),
@@ -163,17 +162,17 @@ final class ClusterMetadataServices implements MetadataServices {
             settings.get(ClusterKeys.MAX_VOTERS),
             settings.get(ClusterKeys.SILENCE_LIMIT),
             settings.nanoTime());
-    return new MembershipService(group, metadata, planner, others.versions()::store);
+    return new MembershipService(group, metadata, planner, others.versions::store);
   }
 
   private void startAdmission() {
     AdmissionService.start(
         new AdmissionService.Dependencies(
             group,
-            control.log(),
+            control.log,
             commands(),
             metadata,
-            others.controlCalls(),
+            others.controlCalls,
             parts.lineage(),
             others::isHeard,
             member -> network.liveRunOf(member.value())),
@@ -190,7 +189,7 @@ final class ClusterMetadataServices implements MetadataServices {
   /** Registers this peer in the Raft log, retrying until it is committed. */
   void announce(PeerRegistry.Peer peer) {
     control
-        .log()
+        .log
         .submit(new RaftLogOperation.Announce(peer), PROPOSAL_TIMEOUT)
         .whenComplete((_, failure) -> {
           if (failure != null) {
@@ -240,7 +239,7 @@ final class ClusterMetadataServices implements MetadataServices {
       NodeQuotaEnforcer own, Executor executor) {
     var exchange =
         new PeerQuotaUsageService(
-            others.controlCalls(), metadata.catalog(), peers, settings.scheduler());
+            others.controlCalls, metadata.catalog(), peers, settings.scheduler());
     exchange.serve(own, executor);
     return exchange::askAll;
   }
@@ -249,7 +248,7 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<PeerId> coordinatorHost() {
     var host =
         control.belongsInControlCluster()
-            ? control.controlPlane().singletonHost()
+            ? control.controlPlane.singletonHost()
             : heartbeats.reportedCoordinator();
     return host.map(MemberId::peer);
   }
@@ -284,15 +283,15 @@ final class ClusterMetadataServices implements MetadataServices {
     var launcher =
         new ControlPlaneActorLauncher(
             metadata,
-            control.log(),
+            control.log,
             remote,
             commands(),
             peers,
             supervisors,
-            placement.balancer()::act,
+            placement.balancer::act,
             placement::isAvailable,
             settings);
-    control.controlPlane().start(launcher::start);
+    control.controlPlane.start(launcher::start);
   }
 
   @Override
@@ -316,7 +315,7 @@ final class ClusterMetadataServices implements MetadataServices {
       }
     });
     status.serve(data.registry(), parts.executors().management());
-    placement.balancer().start();
+    placement.balancer.start();
     LocalPeerRemovalDetector.start(group, metadata, status, settings.scheduler(), this::leave);
   }
 
@@ -346,13 +345,13 @@ final class ClusterMetadataServices implements MetadataServices {
         status,
         readiness,
         report,
-        placement.balancer(),
+        placement.balancer,
         new PeerRemover(
             group,
-            control.log(),
+            control.log,
             metadata,
             commands(),
-            placement.balancer(),
+            placement.balancer,
             placement::voters,
             peers::isRemoved,
             settings.scheduler()),
@@ -453,7 +452,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public MetadataCommandClient commands() {
-    return control.commands();
+    return control.commands;
   }
 
   @Override
@@ -514,7 +513,7 @@ final class ClusterMetadataServices implements MetadataServices {
    */
   private CompletionStage<Void> stopControlPlane(Consumer<ControlPlane<?>> stop) {
     return CompletableFuture.runAsync(
-        () -> stop.accept(control.controlPlane()), ownThread("sampo-stop-control"));
+        () -> stop.accept(control.controlPlane), ownThread("sampo-stop-control"));
   }
 
   private static Executor ownThread(String name) {

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
 final class ControlPlaneWiring {
   private final RaftGroup group;
   private final OtherPeers others;
-  private final RaftProposalClient log;
-  private final ControlPlane<Coordinator.Command> controlPlane;
-  private final MetadataCommandClient commands;
+  final RaftProposalClient log;
+  final ControlPlane<Coordinator.Command> controlPlane;
+  final MetadataCommandClient commands;
 
   /** Starts to serve Raft messages, and the proposals and commands that other peers forward. */
   ControlPlaneWiring(MemberParts parts, OtherPeers others) {
@@ -35,7 +35,7 @@ final class ControlPlaneWiring {
     group = parts.group();
     var settings = parts.settings();
     parts.network().onMessage(PeerRpcService.RAFT, group::receive);
-    RaftProposalForwarder.serve(others.controlCalls(), group);
+    RaftProposalForwarder.serve(others.controlCalls, group);
     log =
         new RaftProposalClient(
             group, this::propose, settings.scheduler(), settings.metrics().raft());
@@ -47,35 +47,23 @@ final class ControlPlaneWiring {
                 parts.metadata(),
                 log,
                 parts.liveness(),
-                others.view()::mustNotCoordinate,
-                () -> belongsInControlCluster() && others.view().allows(PeerUse.JOIN, parts.self()),
+                others.view::mustNotCoordinate,
+                () -> belongsInControlCluster() && others.view.allows(PeerUse.JOIN, parts.self()),
                 settings.scheduler(),
                 settings.metrics()::controlPlaneRestarted));
     var relay =
         new RelayingCoordinatorClient(
-            others.controlCalls(), this::coordinate, controlPlane::isIn, controlPlane::relayPeer);
+            others.controlCalls, this::coordinate, controlPlane::isIn, controlPlane::relayPeer);
     commands =
         new MetadataCommandClient(
             group,
-            new ClaimGuard(relay, group, others.controlCalls(), settings.scheduler()),
-            others.versions(),
+            new ClaimGuard(relay, group, others.controlCalls, settings.scheduler()),
+            others.versions,
             parts.metadata().catalog(),
             parts.self(),
             settings.clock(),
             settings.uuids(),
             settings.scheduler());
-  }
-
-  RaftProposalClient log() {
-    return log;
-  }
-
-  ControlPlane<Coordinator.Command> controlPlane() {
-    return controlPlane;
-  }
-
-  MetadataCommandClient commands() {
-    return commands;
   }
 
   boolean belongsInControlCluster() {
@@ -84,12 +72,12 @@ final class ControlPlaneWiring {
 
   /** Returns the peers that belong in the control cluster. */
   List<PeerId> controlPeers() {
-    return others.isRelayed() ? others.view().voters() : others.view().known();
+    return others.isRelayed() ? others.view.voters() : others.view.known();
   }
 
   private CompletionStage<RaftGroup.Applied> propose(
       MemberId leader, byte[] operation, Duration limit) {
-    return RaftProposalForwarder.ask(others.controlCalls(), leader, operation, limit);
+    return RaftProposalForwarder.ask(others.controlCalls, leader, operation, limit);
   }
 
   /**

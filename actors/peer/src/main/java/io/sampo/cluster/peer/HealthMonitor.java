@@ -1,15 +1,12 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.ContactCheck;
 import io.sampo.cluster.control.formation.MetadataCheck;
-import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.membership.PeerStatusService;
-import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
-import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
-import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
@@ -57,7 +54,9 @@ final class HealthMonitor {
    */
   private static final Duration POLL = Duration.ofSeconds(2);
 
-  private final Dependencies dependencies;
+  private final MemberParts parts;
+  private final HeartbeatMembershipView peers;
+  private final PeerStatusService status;
   private final ConsensusHealth consensus;
   private final MetadataCheck check;
   private final ContactCheck contactCheck;
@@ -67,56 +66,49 @@ final class HealthMonitor {
   /** True if the last status requests have found a silent witness. */
   private volatile boolean hasSilentWitness;
 
-  record Dependencies(
-      LocalHealth own,
-      HeartbeatMembershipView peers,
-      PeerLivenessTracker liveness,
-      RaftGroup group,
-      ClusterStateHolder metadata,
-      PeerNetwork network,
-      PeerStatusService status,
-      Duration failureTimeout) {}
-
-  HealthMonitor(Dependencies dependencies, long nowNanos) {
-    this.dependencies = dependencies;
-    consensus = ConsensusHealth.of(dependencies.group());
-    check = new MetadataCheck(dependencies.failureTimeout(), nowNanos);
-    contactCheck = new ContactCheck(dependencies.failureTimeout());
+  HealthMonitor(MemberParts parts, HeartbeatMembershipView peers, PeerStatusService status) {
+    this.parts = parts;
+    this.peers = peers;
+    this.status = status;
+    var failureTimeout = parts.settings().get(ClusterKeys.SILENCE_LIMIT);
+    long nowNanos = parts.settings().scheduler().nanoTime();
+    consensus = ConsensusHealth.of(parts.group());
+    check = new MetadataCheck(failureTimeout, nowNanos);
+    contactCheck = new ContactCheck(failureTimeout);
     polledNanos = nowNanos;
-    dependencies
+    parts
         .group()
         .listen(view -> {
           if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
-            dependencies.own().suspectDisk();
+            parts.health().suspectDisk();
           }
         });
   }
 
   /** Returns whether this peer is cut off, for the next {@link #check}. */
   PeerHealth.Contact checkContact(long nowNanos) {
-    var peers = dependencies.peers();
+
     boolean isCurrent = peers.isUpToDate() && !peers.mayHaveMissedMetadata();
     return contactCheck.next(peers.reach(), isCurrent, nowNanos);
   }
 
   /** Runs the steps, and returns what the next heartbeat reports. */
   PeerHealth.Report check(RaftMemberStatus view, PeerHealth.Contact contact, long nowNanos) {
-    var own = dependencies.own();
-    var others = dependencies.metadata().state().peers().otherMembers(view.self().peer());
+    var own = parts.health();
+    var others = parts.metadata().state().peers().otherMembers(view.self().peer());
     var disk = own.checkDisk(nowNanos);
     own.update(contact(view, contact), disk, metadata(view, disk, others, nowNanos), nowNanos);
     if (own.get().metadata() == PeerHealth.Metadata.BEHIND) {
-      dependencies.metadata().catalog().expireWaits();
+      parts.metadata().catalog().expireWaits();
     }
-    if (view.leads() && handOver.isDone() && !dependencies.peers().mayLead(view.self().peer())) {
+    if (view.leads() && handOver.isDone() && !peers.mayLead(view.self().peer())) {
       handOver = transferLeadership().toCompletableFuture();
     }
-    dependencies.network().setStalled(disk.works() ? stalled(others, nowNanos) : Set.of());
+    parts.network().setStalled(disk.works() ? stalled(others, nowNanos) : Set.of());
     return own.get().report();
   }
 
   private PeerHealth.Contact contact(RaftMemberStatus view, PeerHealth.Contact contact) {
-    var peers = dependencies.peers();
 
     return view.leader().isEmpty()
             && view.voters().stream().filter(peers::rejects).count() > view.voters().size() / 2
@@ -129,7 +121,7 @@ final class HealthMonitor {
     if (view.condition() instanceof RaftMemberStatus.Condition.Stopped) {
       return PeerHealth.Metadata.NO_LEADER; // it has left, and rejects requests for that reason
     }
-    long index = dependencies.metadata().catalog().state().index();
+    long index = parts.metadata().catalog().state().index();
     long witnessedIndex = witnessedIndex(others, nowNanos);
     if (view.leader().isPresent() || witnessedIndex != MetadataCheck.NO_WITNESS) {
       hasSilentWitness = false;
@@ -154,8 +146,8 @@ final class HealthMonitor {
   private long witnessedIndex(List<MemberId> others, long nowNanos) {
     long highest = MetadataCheck.NO_WITNESS;
     for (var member : others) {
-      var heartbeat = dependencies.liveness().heartbeat(member, nowNanos).orElse(null);
-      if (heartbeat != null && dependencies.liveness().isWitness(heartbeat)) {
+      var heartbeat = parts.liveness().heartbeat(member, nowNanos).orElse(null);
+      if (heartbeat != null && parts.liveness().isWitness(heartbeat)) {
         highest = Math.max(highest, heartbeat.catalogIndex());
       }
     }
@@ -170,8 +162,8 @@ final class HealthMonitor {
     polledNanos = nowNanos;
     var responses =
         view.voters().stream()
-            .filter(voter -> !dependencies.peers().allows(PeerUse.CALL, voter.peer()))
-            .map(voter -> dependencies.status().hasOtherLeader(voter, POLL).toCompletableFuture())
+            .filter(voter -> !peers.allows(PeerUse.CALL, voter.peer()))
+            .map(voter -> status.hasOtherLeader(voter, POLL).toCompletableFuture())
             .toList();
     Futures.results(responses).thenAccept(found -> hasSilentWitness = found.contains(true));
   }
@@ -180,8 +172,8 @@ final class HealthMonitor {
   private Set<Long> stalled(List<MemberId> others, long nowNanos) {
     return others.stream()
         .filter(member ->
-            !dependencies.liveness().health(member, nowNanos).disk().works()
-                && !dependencies.peers().allows(PeerUse.REPLICATE, member.peer()))
+            !parts.liveness().health(member, nowNanos).disk().works()
+                && !peers.allows(PeerUse.REPLICATE, member.peer()))
         .map(MemberId::value)
         .collect(Collectors.toSet());
   }
@@ -191,14 +183,14 @@ final class HealthMonitor {
    * does not lead, or there is no such voter. Thread-safe.
    */
   CompletionStage<Void> transferLeadership() {
-    var view = dependencies.group().view();
+    var view = parts.group().view();
     return view.matched().entrySet().stream()
         .filter(_ -> view.leads())
         .filter(member -> view.voters().contains(member.getKey()))
         .filter(member -> view.steady().contains(member.getKey()))
-        .filter(member -> dependencies.peers().mayLead(member.getKey().peer()))
+        .filter(member -> peers.mayLead(member.getKey().peer()))
         .max(Map.Entry.comparingByValue())
-        .map(member -> dependencies.group().transferLeadership(member.getKey()))
+        .map(member -> parts.group().transferLeadership(member.getKey()))
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.ControlPlane;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
@@ -49,18 +48,7 @@ final class HeartbeatLoop implements AutoCloseable {
     this.move = move;
     settings = parts.settings();
     exchange = new HeartbeatExchange(parts.liveness(), others);
-    monitor =
-        new HealthMonitor(
-            new HealthMonitor.Dependencies(
-                parts.health(),
-                others.view(),
-                parts.liveness(),
-                parts.group(),
-                parts.metadata(),
-                parts.network(),
-                status,
-                settings.get(ClusterKeys.SILENCE_LIMIT)),
-            settings.scheduler().nanoTime());
+    monitor = new HealthMonitor(parts, others.view, status);
     sender =
         HeartbeatSender.start(
             parts.network(), exchange, this::beat, settings.clock(), settings.nanoTime());
@@ -107,7 +95,7 @@ final class HeartbeatLoop implements AutoCloseable {
   private boolean mayServeMetadata(Heartbeat own, PeerHealth.Contact contact, long nowNanos) {
     return !parts.network().isContested()
         && !move.isPending()
-        && ((contact == PeerHealth.Contact.HEARD && others.view().isUpToDate())
+        && ((contact == PeerHealth.Contact.HEARD && others.view.isUpToDate())
             || !(parts.started().joined()
                 || own.led()
                 || parts.liveness().hasJustResumed(nowNanos)));
@@ -116,7 +104,7 @@ final class HeartbeatLoop implements AutoCloseable {
   /** Implements {@link MetadataServices#awaitMetadata}. */
   CompletionStage<?> awaitMetadata() {
     if (caughtUp.isDone()) {
-      return others.view().mayHaveMissedMetadata() ? awaitResumption() : caughtUp;
+      return others.view.mayHaveMissedMetadata() ? awaitResumption() : caughtUp;
     }
     var rejection = new Rejection.ShardUnavailable("this peer has not yet received the metadata");
     var error = RejectedException.failed(rejection);
@@ -126,7 +114,7 @@ final class HeartbeatLoop implements AutoCloseable {
 
   /** The request continues on a virtual thread, so that it does not hold up timers. */
   private CompletionStage<?> awaitResumption() {
-    return new CatalogGate(others.view(), settings.scheduler())
+    return new CatalogGate(others.view, settings.scheduler())
         .pass(() -> caughtUp.thenRunAsync(() -> {}, parts.executors().gathers()));
   }
 

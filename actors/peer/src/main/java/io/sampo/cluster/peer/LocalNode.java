@@ -3,12 +3,8 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.api.NodeApi;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
-import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
-import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.api.collections.DeletionsApi;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.PointsApi;
@@ -18,15 +14,12 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.start.StoredVolume;
-import io.sampo.cluster.data.feed.FeedArchive;
-import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.monitoring.overview.PeerResources;
 import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.standby.StandbyService;
-import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.CertificateTerm;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
@@ -51,7 +44,7 @@ public final class LocalNode {
 
   private final LocalNodeSettings settings;
   private final DiskBudget diskBudget;
-  private final NodeAssembly parts;
+  final NodeAssembly parts;
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final CompletableFuture<Void> serving = new CompletableFuture<>();
 
@@ -76,6 +69,7 @@ public final class LocalNode {
     var _ = settings.diskBudget(); // the stores find it by their folders
     var executors =
         NodeExecutors.start(
+            Runtime.getRuntime().availableProcessors(),
             settings.get(StorageKeys.SEARCH_THREADS),
             settings.backgroundThreads(),
             settings.buildThreads(),
@@ -204,25 +198,12 @@ public final class LocalNode {
     return parts.catalog.state();
   }
 
-  /** Creates a change stream that reads old operations from another archive. For tests. */
-  ChangesApi changesFrom(FeedArchive archive) {
-    return parts.newChanges(parts.newFeed(archive));
-  }
-
-  PeerClient calls() {
-    return parts.calls;
-  }
-
   MetadataServices metadataPlane() {
     return parts.services;
   }
 
   DataPlane dataPlane() {
     return parts.data;
-  }
-
-  NodeExecutors executors() {
-    return parts.executors;
   }
 
   public PeerId self() {
@@ -233,10 +214,6 @@ public final class LocalNode {
     return parts.apis.collections();
   }
 
-  public DeletionsApi deletions() {
-    return parts.apis.deletions();
-  }
-
   public PointsApi points() {
     return parts.apis.points();
   }
@@ -244,14 +221,6 @@ public final class LocalNode {
   /** Returns the points API for the node's own reads, which bypass strict mode and quotas. */
   public PointsApi internalPoints() {
     return parts.apis.internalPoints();
-  }
-
-  public OperationFeed feed() {
-    return parts.feed;
-  }
-
-  public ChangesApi changes() {
-    return parts.changes;
   }
 
   /** Runs a whole pass of the scrub at full speed. Blocks. */
@@ -265,14 +234,6 @@ public final class LocalNode {
 
   public SnapshotsApi snapshots() {
     return parts.backups.snapshots();
-  }
-
-  public ReplicaPromotionApi promotions() {
-    return parts.incarnations;
-  }
-
-  public SalvageApi salvages() {
-    return parts.salvages;
   }
 
   public QuotaAndIssueServices upkeep() {
@@ -312,7 +273,7 @@ public final class LocalNode {
       TelemetryApi nodeTelemetry) {
     return new NodeApi(
         collections(),
-        deletions(),
+        parts.apis.deletions(),
         points(),
         parts.changes,
         parts.inference,

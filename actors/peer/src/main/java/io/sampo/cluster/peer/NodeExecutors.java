@@ -53,16 +53,6 @@ record NodeExecutors(
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-  static NodeExecutors start(
-      int readThreads, int backgroundThreads, int buildThreads, LongConsumer readWaits) {
-    return start(
-        Runtime.getRuntime().availableProcessors(),
-        readThreads,
-        backgroundThreads,
-        buildThreads,
-        readWaits);
-  }
-
   /**
    * Starts the thread pools, sized for the given number of processors. A shard submits only one
    * apply task and one flush at a time. Larger pools therefore serve more shards at once without

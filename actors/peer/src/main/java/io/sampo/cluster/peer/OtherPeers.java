@@ -25,10 +25,12 @@ final class OtherPeers implements HeartbeatExchange.Peers {
   private final PeerId self;
   private final ClusterStateHolder metadata;
   private final PeerNetwork network;
-  private final ClusterProtocolVersionCheck versions;
-  private final HeartbeatMembershipView view;
+  final ClusterProtocolVersionCheck versions;
+  final HeartbeatMembershipView view;
   private final PeerDirectory directory;
-  private final PeerClient controlCalls;
+
+  /** The client for small and urgent messages, which it decodes on the receiving thread. */
+  final PeerClient controlCalls;
 
   /** {@code isRemoved} returns true once this peer has stopped taking part in the cluster. */
   OtherPeers(MemberParts parts, BooleanSupplier isRemoved) {
@@ -57,19 +59,6 @@ final class OtherPeers implements HeartbeatExchange.Peers {
             this::isHeard,
             peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::member));
     controlCalls = newClient(Runnable::run);
-  }
-
-  ClusterProtocolVersionCheck versions() {
-    return versions;
-  }
-
-  HeartbeatMembershipView view() {
-    return view;
-  }
-
-  /** Returns the client for small and urgent messages, which it decodes on the receiving thread. */
-  PeerClient controlCalls() {
-    return controlCalls;
   }
 
   PeerClient newClient(Executor executor) {

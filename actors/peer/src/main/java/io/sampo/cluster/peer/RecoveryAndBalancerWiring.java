@@ -33,7 +33,7 @@ final class RecoveryAndBalancerWiring {
   private final ClusterMembershipView peers;
   private final MetadataCommandClient commands;
   private final RecoveryDemand demand;
-  private final Balancer balancer;
+  final Balancer balancer;
 
   RecoveryAndBalancerWiring(
       MemberParts parts,
@@ -43,7 +43,7 @@ final class RecoveryAndBalancerWiring {
       RecoveryDemand demand) {
     this.parts = parts;
     this.settings = parts.settings();
-    this.peers = others.view();
+    this.peers = others.view;
     this.commands = commands;
     this.demand = demand;
     this.balancer =
@@ -57,17 +57,13 @@ final class RecoveryAndBalancerWiring {
                 peer -> status.hasStarted(peer, TIMEOUT),
                 this::voters,
                 peers::isRemoved,
-                peer -> others.versions().supports(peer, PeerProtocolVersions.RELEASE_0_7),
+                peer -> others.versions.supports(peer, PeerProtocolVersions.RELEASE_0_7),
                 new CommandBatcher(this::propose)::submit,
                 () -> status.replicaLoads(TIMEOUT),
                 status::disks,
                 splitter(),
                 settings.scheduler(),
                 parts.executors().management()));
-  }
-
-  Balancer balancer() {
-    return balancer;
   }
 
   private CompletionStage<Boolean> propose(CatalogCommand command) {

@@ -84,7 +84,7 @@ class ArchiveCopyTest extends ArchiveFixture {
       write(copy, "c", 5, 20, 2);
       awaitArchived(copy);
     }
-    var bases = occupy(node.node().executors().copies());
+    var bases = occupy(node.node().parts.executors.copies());
     State between;
     try {
       write(node, "c", 0, 10, 1);

@@ -213,7 +213,8 @@ abstract class ArchiveFixture {
   static void flushArchive(TestNode peer, UUID collection, long untilMillis) {
     var request = new ArchiveCalls.Flush(collection, untilMillis);
     peer.node()
-        .calls()
+        .parts
+        .calls
         .ask(peer.id(), ArchiveCalls.FLUSH, request, TestNode.PATIENCE)
         .toCompletableFuture()
         .join();

@@ -25,7 +25,7 @@ class ArchiveVectorsTest extends ArchiveFixture {
     var node = start(1);
     node.create(2, 1, null);
     recreateVector(node, 0, 10);
-    var copies = (ThreadPoolExecutor) node.node().executors().copies();
+    var copies = (ThreadPoolExecutor) node.node().parts.executors.copies();
     var release = occupy(copies);
     try {
       configure(node, "sampo_changes", Map.of("retain_sec", 3600L));
@@ -68,7 +68,7 @@ class ArchiveVectorsTest extends ArchiveFixture {
     var node = start(1);
     node.create(1, 1, null);
     write(node, "c", 0, 10, 1);
-    var flushes = (ThreadPoolExecutor) node.node().executors().flushes();
+    var flushes = (ThreadPoolExecutor) node.node().parts.executors.flushes();
     var release = occupy(flushes);
     var backup = node.node().snapshots().backups().create(List.of("c"));
     try {

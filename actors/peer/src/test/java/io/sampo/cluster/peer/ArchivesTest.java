@@ -177,7 +177,7 @@ class ArchivesTest extends ArchiveFixture {
   private static CompletionStage<?> startStalledReplay(TestNode node, Path chunk, Path aside)
       throws IOException {
     var restores = node.node().snapshots().restores();
-    var release = occupy(node.node().executors().backups());
+    var release = occupy(node.node().parts.executors.backups());
     var call = archives(node).restore("c", "latest", "r");
     try {
       Polling.await(() -> !restores.list().isEmpty());
@@ -267,7 +267,7 @@ class ArchivesTest extends ArchiveFixture {
     moveAway(first, shard, archiving);
     var lost = holder(first, shard);
     write(first, "c", 0, 20, 0);
-    var cursor = first.node().feed().head(entry(first).uuid(), null);
+    var cursor = first.node().parts.feed.head(entry(first).uuid(), null);
     for (int round = 1; round <= 3; round++) {
       write(first, "c", 0, 20, round);
       awaitArchived(first);
@@ -279,7 +279,7 @@ class ArchivesTest extends ArchiveFixture {
 
     var ticks = new ArrayList<Long>();
     while (ticks.size() < 3) {
-      var page = (FeedResult.Page) reader.node().feed().read(cursor, 1, TestNode.PATIENCE);
+      var page = (FeedResult.Page) reader.node().parts.feed.read(cursor, 1, TestNode.PATIENCE);
       page.logs().forEach(log -> log.operations().forEach(one -> ticks.add(one.stamp().tick())));
       cursor = page.next();
     }

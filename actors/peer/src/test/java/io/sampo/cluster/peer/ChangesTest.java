@@ -91,7 +91,7 @@ class ChangesTest {
   private @Nullable String cursor;
   private Rights rights = Rights.ALL;
   private int limit = 37;
-  private Function<LocalNode, ChangesApi> changes = LocalNode::changes;
+  private Function<LocalNode, ChangesApi> changes = node -> node.parts.changes;
   private long version;
   private volatile Duration clockAhead = Duration.ZERO;
 
@@ -302,7 +302,7 @@ class ChangesTest {
 
     configure("sampo_expiry", Map.of("field", "at", "after_sec", 60));
     clockAhead = Duration.ofMinutes(5);
-    var before = peer.node().feed().head(entry().uuid(), null);
+    var before = peer.node().parts.feed.head(entry().uuid(), null);
     Polling.await(() -> {
       peer.node().dataPlane().expiredPoints().runRound();
       drain();
@@ -354,11 +354,11 @@ class ChangesTest {
             good.substring(1),
             good.substring(0, good.length() - 2),
             good.replaceFirst(".{20}", "$0AAAA"),
-            peer.node().feed().head(entry().uuid(), null).encode())) {
+            peer.node().parts.feed.head(entry().uuid(), null).encode())) {
       cursor = bad;
       assertRejected("the cursor is malformed");
     }
-    var head = peer.node().feed().head(entry().uuid(), null);
+    var head = peer.node().parts.feed.head(entry().uuid(), null);
     var log = head.positions().firstEntry();
     cursor =
         ChangeStream.cursorOf(
@@ -387,7 +387,7 @@ class ChangesTest {
             PayloadSelector.ALL,
             VectorSelector.ALL,
             null);
-    assertThatThrownBy(() -> get(peer.node().changes().read("other", request, context())))
+    assertThatThrownBy(() -> get(peer.node().parts.changes.read("other", request, context())))
         .hasMessageContaining("belongs to another collection");
 
     configure("sampo_changes", Map.of());
@@ -441,7 +441,7 @@ class ChangesTest {
     Polling.await(() -> first.node().dataPlane().registry().counts().open() == 0);
     peers.removeLast().close();
     var peer = start(1, first.port(), ResidencySettings.UNLIMITED);
-    var head = peer.node().feed().head(entry().uuid(), null);
+    var head = peer.node().parts.feed.head(entry().uuid(), null);
     var empty = new TreeMap<>(head.positions());
     empty.replaceAll((_, _) -> VersionVector.NONE);
 
@@ -468,7 +468,7 @@ class ChangesTest {
     create(2, 1, null);
     upsert(0, 1000, null);
     drain();
-    var before = peers.getFirst().node().feed().head(entry().uuid(), null);
+    var before = peers.getFirst().node().parts.feed.head(entry().uuid(), null);
 
     churn(0);
     moveAway(0, TransferMethod.SNAPSHOT);
@@ -503,7 +503,7 @@ class ChangesTest {
     peers
         .getFirst()
         .create(1, 1, null); // without the setting, neither a WAL nor an archive is kept
-    var feed = peers.getFirst().node().feed();
+    var feed = peers.getFirst().node().parts.feed;
     var before = feed.head(entry().uuid(), null);
     cursor = ChangeStream.cursorOf("c", before);
     churn(0);
@@ -517,8 +517,9 @@ class ChangesTest {
 
     changes =
         node ->
-            node.changesFrom((_, _, known, _, _) ->
-                archived.stream().filter(operation -> !known.has(operation.stamp())).toList());
+            node.parts.newChanges(
+                node.parts.newFeed((_, _, known, _, _) ->
+                    archived.stream().filter(operation -> !known.has(operation.stamp())).toList()));
     drain();
     assertCopyIsEqual();
   }
@@ -552,7 +553,8 @@ class ChangesTest {
     var operations = new ArrayList<FeedOperation>();
     var next = from;
     while (true) {
-      var page = (FeedResult.Page) peers.getLast().node().feed().read(next, 2000, Duration.ZERO);
+      var page =
+          (FeedResult.Page) peers.getLast().node().parts.feed.read(next, 2000, Duration.ZERO);
       page.logs().forEach(log -> operations.addAll(log.operations()));
       next = page.next();
       if (page.pending() == 0 && page.unavailable().isEmpty()) {

@@ -247,7 +247,7 @@ class CustodyTest {
     }
 
     for (var key : keys) {
-      var promotions = peer(1).node().promotions();
+      var promotions = peer(1).node().parts.incarnations;
       Polling.await(() ->
           get(
               promotions

@@ -95,7 +95,7 @@ class FairReadsTest {
         Deadline.in("Scan", Duration.ofHours(1))
             .scheduledAs(ReadTicket.ofClient(uuid, Tenant.NONE));
     deadline
-        .followingUp(holder.node().executors().reads())
+        .followingUp(holder.node().parts.executors.reads())
         .execute(() -> {
           while (!scanEnd.isDone()) {
             deadline.check();
@@ -176,7 +176,7 @@ class FairReadsTest {
     }
 
     assertThat(patient.toCompletableFuture()).isNotDone();
-    assertThat(holder.node().executors().reads().counts().rejected()).isGreaterThanOrEqualTo(4);
+    assertThat(holder.node().parts.executors.reads().counts().rejected()).isGreaterThanOrEqualTo(4);
   }
 
   private static <R> R read(TestNode peer, PointRead<R> request) {

@@ -100,7 +100,7 @@ class IncarnationsTest {
   @Test
   @Tag("long")
   void aPromotedReplicaReplacesTheLostOneThatReturns() {
-    var promotions = peer(1).node().promotions();
+    var promotions = peer(1).node().parts.incarnations;
     execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(1).id()));
     stop(2);
     upsert(3, 100, 150);
@@ -168,7 +168,7 @@ class IncarnationsTest {
     Polling.await(() -> replicas(1).stream().anyMatch(ReplicaPromotionApi.Replica::isOpen));
     Polling.await(() -> peer(1).node().metadataPlane().peers().isUpToDate());
 
-    get(peer(1).node().promotions().promote("c", SHARD, peer(3).id(), TestNode.PATIENCE));
+    get(peer(1).node().parts.incarnations.promote("c", SHARD, peer(3).id(), TestNode.PATIENCE));
 
     awaitPoints(100);
   }
@@ -230,7 +230,7 @@ class IncarnationsTest {
   }
 
   private List<ReplicaPromotionApi.Replica> replicas(int id) {
-    return get(peer(id).node().promotions().replicas("c", SHARD)).replicas();
+    return get(peer(id).node().parts.incarnations.replicas("c", SHARD)).replicas();
   }
 
   private void awaitState(int id, ReplicaState state) {

@@ -310,7 +310,7 @@ class LocalSnapshotsTest {
     var snapshot = await(node().snapshots().create(C));
     write("c", LongStream.range(500, 1500).mapToObj(id -> point(id, 2)).toList());
     var halfway = new CompletableFuture<Void>();
-    var steps = node().executors().restores();
+    var steps = node().parts.executors.restores();
     node()
         .metadataPlane()
         .metadata()

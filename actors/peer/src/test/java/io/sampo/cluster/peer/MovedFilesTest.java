@@ -139,8 +139,8 @@ class MovedFilesTest {
       var from = holder(first).equals(first.id()) ? first : second;
       var to = from.equals(first) ? second : first;
       try {
-        first.node().executors().reads().execute(searched::join);
-        second.node().executors().reads().execute(searched::join);
+        first.node().parts.executors.reads().execute(searched::join);
+        second.node().parts.executors.reads().execute(searched::join);
 
         transfer(first, from, to, false);
         Polling.await(() -> isCopied(first) && isCopied(second));

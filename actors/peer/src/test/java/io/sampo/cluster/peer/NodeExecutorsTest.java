@@ -20,7 +20,8 @@ class NodeExecutorsTest {
   /** Index of the nice value among the fields after the name in {@code /proc/PID/stat}. */
   private static final int NICE_FIELD = 16;
 
-  private final NodeExecutors executors = NodeExecutors.start(1, 1, 2, _ -> {});
+  private final NodeExecutors executors =
+      NodeExecutors.start(Runtime.getRuntime().availableProcessors(), 1, 1, 2, _ -> {});
 
   @AfterEach
   void stop() {

@@ -13,7 +13,9 @@ class NodeMetricsTest {
 
   @Test
   void readsThatWaitAndRunAreCountedWhenAsked() throws InterruptedException {
-    var executors = NodeExecutors.start(1, 1, 1, metrics::readWaited);
+    var executors =
+        NodeExecutors.start(
+            Runtime.getRuntime().availableProcessors(), 1, 1, 1, metrics::readWaited);
     var begun = new CountDownLatch(1);
     var end = new CountDownLatch(1);
     try {

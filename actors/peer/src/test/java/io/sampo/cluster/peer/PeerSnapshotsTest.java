@@ -309,7 +309,7 @@ class PeerSnapshotsTest {
   }
 
   private long listenerPoints() {
-    var replicas = get(peer(3).node().promotions().replicas("c", FIRST)).replicas();
+    var replicas = get(peer(3).node().parts.incarnations.replicas("c", FIRST)).replicas();
     return Objects.requireNonNullElse(replicas.getLast().pointsCount(), -1L);
   }
 
@@ -392,7 +392,7 @@ class PeerSnapshotsTest {
             PayloadSelector.NONE,
             VectorSelector.NONE,
             null);
-    return get(peer(1).node().changes().read("c", request, ReadOptions.DEFAULT.context()));
+    return get(peer(1).node().parts.changes.read("c", request, ReadOptions.DEFAULT.context()));
   }
 
   private void upsert(long from, long to, @Nullable ShardKey key) {

@@ -133,7 +133,7 @@ class PlacesTest {
             VectorSelector.NONE,
             cursor == null ? List.of(key) : null);
     var context = context();
-    var page = node().changes().read(name, request, context).toCompletableFuture();
+    var page = node().parts.changes.read(name, request, context).toCompletableFuture();
     if (page.isCompletedExceptionally()) {
       context.place().close();
     }

@@ -132,7 +132,7 @@ class RestoresTest {
 
   /** Starts a restore whose downloads on that peer wait for {@link #release}. */
   private CompletionStage<Boolean> startHeld(TestNode peer, BackupsApi.Backup backup) {
-    var downloads = (ThreadPoolExecutor) peer.node().executors().backups();
+    var downloads = (ThreadPoolExecutor) peer.node().parts.executors.backups();
     for (int i = 0; i < downloads.getCorePoolSize(); i++) {
       var _ = downloads.submit(() -> release.get());
     }

@@ -239,7 +239,8 @@ class RolledBackVolumeTest {
         get(
             peer(1)
                 .node()
-                .salvages()
+                .parts
+                .salvages
                 .salvage("c", shard(key), new SalvageApi.Options(false, true)));
     assertThat(report.unnamedPoints()).as("the files cannot tell what they lack").isNull();
     return Path.of(Objects.requireNonNull(report.keptIn()));
@@ -276,7 +277,7 @@ class RolledBackVolumeTest {
   }
 
   private List<ReplicaPromotionApi.Replica> replicas(String collection, ShardKey key) {
-    return get(peer(1).node().promotions().replicas(collection, shard(key))).replicas();
+    return get(peer(1).node().parts.incarnations.replicas(collection, shard(key))).replicas();
   }
 
   private void copyVolume(int id) throws IOException {

@@ -169,7 +169,7 @@ class SalvageTest {
     zero(1, "rows", 0);
     restart(1);
     awaitSetAside(1);
-    Polling.await(() -> peer(2).node().calls().canAsk(peer(1).id()));
+    Polling.await(() -> peer(2).node().parts.calls.canAsk(peer(1).id()));
     assertThatThrownBy(() -> salvage(2, FOR_REAL)).hasMessageContaining("peer 3 may have");
 
     restart(3);
@@ -412,11 +412,11 @@ class SalvageTest {
   }
 
   private SalvageApi.SalvageReport salvage(int id, SalvageApi.Options options) {
-    return get(peer(id).node().salvages().salvage("c", SHARD, options));
+    return get(peer(id).node().parts.salvages.salvage("c", SHARD, options));
   }
 
   private List<ReplicaPromotionApi.Replica> replicas() {
-    return get(peer(1).node().promotions().replicas("c", SHARD)).replicas();
+    return get(peer(1).node().parts.incarnations.replicas("c", SHARD)).replicas();
   }
 
   private void awaitSetAside(int id) {

@@ -207,7 +207,7 @@ class StraddlingSnapshotsTest {
       Polling.await(() -> orphans(route.from).size() == 2);
       var key = route.key("up");
       var options = new SalvageApi.Options(false, true);
-      get(peer(1).node().salvages().salvage("c", lastShard("c", key), options));
+      get(peer(1).node().parts.salvages.salvage("c", lastShard("c", key), options));
       Polling.await(() -> count("c", key) > 0 && count("c", key) < POINTS);
     }
   }
@@ -278,7 +278,7 @@ class StraddlingSnapshotsTest {
   }
 
   private void awaitSetAside(String collection, ShardKey key, String reason) {
-    var promotions = peer(1).node().promotions();
+    var promotions = peer(1).node().parts.incarnations;
     Polling.await(() ->
         get(promotions.replicas(collection, lastShard(collection, key))).replicas().stream()
             .anyMatch(replica -> String.valueOf(replica.error()).contains(reason)));

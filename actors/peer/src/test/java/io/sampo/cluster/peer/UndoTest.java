@@ -505,7 +505,7 @@ class UndoTest {
   }
 
   private DeletionsApi deletions() {
-    return peer(1).node().deletions();
+    return peer(1).node().parts.apis.deletions();
   }
 
   private TestNode peer(int id) {
