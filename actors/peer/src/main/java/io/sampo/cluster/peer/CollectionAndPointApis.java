@@ -30,8 +30,8 @@ import io.sampo.cluster.data.read.EditedPointsCheck;
 import io.sampo.cluster.data.read.ReadExecutor;
 import io.sampo.cluster.data.read.ReadRetrier;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
@@ -78,14 +78,14 @@ record CollectionAndPointApis(
     var catalog = services.metadata().catalog();
     var peers = services.peers();
     var others = services.replicas();
-    var replicas = data.registry();
-    var replication = data.replication();
+    var replicas = data.registry;
+    var replication = data.replication;
     var scheduler = settings.scheduler();
     var capacity = new ShardCreationMemoryCheck(settings.memory());
     var routes =
         new RoutingTable(
             catalog,
-            new ShardRouter.Dependencies(
+            new RouterDependencies(
                 replicas::find,
                 others,
                 replication.sets(),
@@ -112,11 +112,11 @@ record CollectionAndPointApis(
             routes,
             commands,
             peers,
-            data.probe(),
+            data.probe,
             infos,
             new SchemaWaiter(
                 catalog, self, replicas, others, peers, scheduler, executors.management()),
-            data.host(),
+            data.host,
             settings.defaults(),
             settings.transfers(),
             self,

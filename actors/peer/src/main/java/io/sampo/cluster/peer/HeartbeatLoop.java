@@ -6,7 +6,7 @@ import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.formation.HeartbeatSender;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.start.MoveAnnouncer;
-import io.sampo.cluster.data.routing.CatalogGate;
+import io.sampo.cluster.data.routing.replica.CatalogGate;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.shard.model.PeerHealth;

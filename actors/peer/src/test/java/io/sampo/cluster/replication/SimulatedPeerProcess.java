@@ -20,8 +20,8 @@ import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.data.write.ShardUpdateDispatcher;
@@ -273,7 +273,7 @@ final class SimulatedPeerProcess {
   private RoutingTable routes() {
     return new RoutingTable(
         catalog,
-        new ShardRouter.Dependencies(
+        new RouterDependencies(
             registry::find,
             line.replicas(),
             sets,

@@ -7,7 +7,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
-import io.sampo.cluster.data.routing.CatalogGate;
+import io.sampo.cluster.data.routing.replica.CatalogGate;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.DamagedReplicaException;

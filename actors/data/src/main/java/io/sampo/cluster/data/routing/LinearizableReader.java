@@ -4,6 +4,7 @@ import io.sampo.cluster.data.routing.read.LocalFirstReader;
 import io.sampo.cluster.data.routing.replica.NoResponseException;
 import io.sampo.cluster.data.routing.replica.ReplicaNotServingException;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteOptions;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeoutException;
  * Reads points by id from one replica of a linearizable shard, and has the {@link CommitVerifier}
  * check the result. A read that cannot be verified is repeated, on the next replica.
  */
-record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependencies dependencies)
+record LinearizableReader(ReplicaId id, ShardRouter router, RouterDependencies dependencies)
     implements ShardReader {
 
   /** Longer than a failover of the leader, or the handover of a resharding. */

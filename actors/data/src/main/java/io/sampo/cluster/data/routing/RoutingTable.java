@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.RejectedException;
@@ -19,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RoutingTable {
   private final Catalog catalog;
   private final AtomicLong origins = new AtomicLong();
-  private final ShardRouter.Dependencies dependencies;
+  private final RouterDependencies dependencies;
   private final Map<ReplicaId, ShardRouter> routers = new ConcurrentHashMap<>();
   private final Map<String, CachedRoutes> routes = new ConcurrentHashMap<>();
 
@@ -32,7 +33,7 @@ public final class RoutingTable {
   /** Cached routes and the catalog index at which they were valid. */
   private record CachedRoutes(long index, CollectionRouting routes) {}
 
-  public RoutingTable(Catalog catalog, ShardRouter.Dependencies dependencies) {
+  public RoutingTable(Catalog catalog, RouterDependencies dependencies) {
     this.catalog = catalog;
     this.dependencies = dependencies;
     this.evicted = catalog.state();

@@ -12,16 +12,13 @@ import io.sampo.cluster.data.routing.read.ReadQuorum;
 import io.sampo.cluster.data.routing.read.ReadScope;
 import io.sampo.cluster.data.routing.read.ReplicaPin;
 import io.sampo.cluster.data.routing.read.ReplicaSelector;
+import io.sampo.cluster.data.routing.replica.CatalogGate;
 import io.sampo.cluster.data.routing.replica.Handover;
-import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.data.routing.write.HungDiskTimeout;
 import io.sampo.cluster.data.routing.write.LeaderWriteRouter;
-import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
-import io.sampo.cluster.data.routing.write.WriteDependencies;
-import io.sampo.runtime.Scheduler;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
-import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
@@ -29,11 +26,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
-import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.CommitVerifier;
-import io.sampo.shard.replication.ReplicaDeactivator;
-import io.sampo.shard.replication.ReplicaSetTracker;
-import io.sampo.shard.replication.WriteLeader;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -48,70 +40,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Routes reads and writes for one shard to its local or remote replicas. */
 public final class ShardRouter {
-  /**
-   * The collaborators shared by all routers of a peer.
-   *
-   * @param here looks up a local replica, including damaged ones
-   * @param inOwnZone tells whether a peer has the same zone as this one
-   * @param lacksReplicas is told of a shard for which a request has found too few replicas in sync
-   */
-  public record Dependencies(
-      Function<ReplicaId, Optional<ReplicaHandle>> here,
-      RemoteShardClient others,
-      ReplicaSetTracker sets,
-      ClusterMembershipView peers,
-      Predicate<PeerId> inOwnZone,
-      WriteLeader lead,
-      CommitVerifier verifier,
-      ReplicaDeactivator deactivation,
-      ReshardingWriteFence fence,
-      Consumer<ReplicaId> lacksReplicas,
-      Scheduler scheduler) {
-
-    private WriteDependencies forWrites() {
-      return new WriteDependencies(
-          here,
-          others,
-          sets,
-          peers,
-          lead,
-          deactivation,
-          fence,
-          lacksReplicas,
-          this::outOfService,
-          scheduler);
-    }
-
-    /** Returns the error of every request if this peer knows that its metadata are outdated. */
-    Optional<Rejection> outOfService() {
-      return new CatalogGate(peers, scheduler).outOfService(sets.self());
-    }
-  }
 
   private final ReplicaId id;
-  private final Dependencies dependencies;
+  private final RouterDependencies dependencies;
   private final ReplicaSelector selector;
   private final HungDiskTimeout hungDisk;
   private @Nullable Rejection closure;
 
-  public ShardRouter(ReplicaId id, Dependencies dependencies) {
+  public ShardRouter(ReplicaId id, RouterDependencies dependencies) {
     this(id, dependencies, peer -> dependencies.others().view(peer, id));
   }
 
   private ShardRouter(
-      ReplicaId id, Dependencies dependencies, Function<PeerId, ShardReader> views) {
+      ReplicaId id, RouterDependencies dependencies, Function<PeerId, ShardReader> views) {
     this.id = id;
     this.dependencies = dependencies;
     selector = new ReplicaSelector(views, dependencies.scheduler()::nanoTime);
-    hungDisk = new HungDiskTimeout(id, dependencies.forWrites());
+    hungDisk = new HungDiskTimeout(id, dependencies);
   }
 
   /** Returns a router with its own latencies, which reads {@code view} in place of other peers. */
@@ -456,8 +407,7 @@ public final class ShardRouter {
 
   /** Routes a write again, whose earlier attempt may have run on this shard or on another one. */
   public CompletableFuture<UpdateResult> retry(ShardWriteRequest write, WriteOptions options) {
-    return new LeaderWriteRouter(
-            id, dependencies.forWrites(), hungDisk, write, options, Optional.empty())
+    return new LeaderWriteRouter(id, dependencies, hungDisk, write, options, Optional.empty())
         .retry()
         .toCompletableFuture();
   }
@@ -465,7 +415,7 @@ public final class ShardRouter {
   /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
   public CompletableFuture<UpdateResult> write(
       ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
-    return new LeaderWriteRouter(id, dependencies.forWrites(), hungDisk, write, options, handover)
+    return new LeaderWriteRouter(id, dependencies, hungDisk, write, options, handover)
         .run()
         .toCompletableFuture();
   }

@@ -11,6 +11,7 @@ import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.StubReplication;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.Filter;
@@ -62,7 +63,7 @@ class ScatterGatherTest {
     var replication = StubReplication.of(catalog, SELF, peers);
     return new ShardRouter(
         SHARD,
-        new ShardRouter.Dependencies(
+        new RouterDependencies(
             _ -> Optional.empty(),
             RemoteShardClient.none(),
             replication.sets(),

@@ -14,6 +14,7 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -48,7 +49,7 @@ class CollectionRoutingTest {
                 });
     return new RoutingTable(
         catalog,
-        new ShardRouter.Dependencies(
+        new RouterDependencies(
             _ -> Optional.empty(),
             remote,
             replication.sets(),

@@ -24,6 +24,7 @@ import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.data.routing.replica.SilentPeerException;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.PeerHealth;
@@ -119,7 +120,7 @@ class ShardRouterTest {
     return new ShardRouter(SHARD, dependencies(scheduler));
   }
 
-  private ShardRouter.Dependencies dependencies(Scheduler scheduler) {
+  private RouterDependencies dependencies(Scheduler scheduler) {
     var replication = StubReplication.of(catalog, SELF, peers);
     var hungReplicas =
         (ReplicaClient)
@@ -127,7 +128,7 @@ class ShardRouterTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {ReplicaClient.class},
                 (_, _, _) -> new CompletableFuture<>());
-    return new ShardRouter.Dependencies(
+    return new RouterDependencies(
         _ -> own.handle(),
         new StubRemoteReplicas(),
         replication.sets(),

@@ -1,6 +1,7 @@
 /**
- * What reads and writes can ask of another peer's replica, and how such a request fails. It does
- * not choose replicas, and does not know the wire format. Start with {@link RemoteShardClient}.
+ * What reads and writes share: whether this peer may serve, what they can ask of another peer's
+ * replica, and how such a request fails. It does not choose replicas, and does not know the wire
+ * format. Start with {@link RemoteShardClient}.
  */
 @NullMarked
 package io.sampo.cluster.data.routing.replica;

@@ -19,10 +19,10 @@ public final class HungDiskTimeout {
   private static final Duration POLL = Duration.ofMillis(250);
 
   private final ReplicaId id;
-  private final WriteDependencies dependencies;
+  private final RouterDependencies dependencies;
   private final SharedTimer timer;
 
-  public HungDiskTimeout(ReplicaId id, WriteDependencies dependencies) {
+  public HungDiskTimeout(ReplicaId id, RouterDependencies dependencies) {
     this.id = id;
     this.dependencies = dependencies;
     timer = new SharedTimer(dependencies.scheduler(), POLL);

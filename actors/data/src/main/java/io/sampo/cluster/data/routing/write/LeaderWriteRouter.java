@@ -104,7 +104,7 @@ public final class LeaderWriteRouter {
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final ReplicaId id;
-  private final WriteDependencies dependencies;
+  private final RouterDependencies dependencies;
   private final HungDiskTimeout hungDisk;
   private final ShardWriteRequest write;
   private final WriteOptions options;
@@ -159,7 +159,7 @@ public final class LeaderWriteRouter {
    */
   public LeaderWriteRouter(
       ReplicaId id,
-      WriteDependencies dependencies,
+      RouterDependencies dependencies,
       HungDiskTimeout hungDisk,
       ShardWriteRequest write,
       WriteOptions options,
@@ -211,7 +211,7 @@ public final class LeaderWriteRouter {
   }
 
   private CompletionStage<UpdateResult> attempt() {
-    var outOfService = dependencies.outOfService().get();
+    var outOfService = dependencies.outOfService();
     if (outOfService.isPresent()) {
       return reject(outOfService.get());
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LocalPointWrite(
     ReplicaId id,
-    WriteDependencies dependencies,
+    RouterDependencies dependencies,
     ReplicaSet set,
     ReplicaHandle local,
     ShardWriteRequest.Points points,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a routed write with the local replica as its leader. */
 record LocalWrite(
-    ReplicaId id, WriteDependencies dependencies, ShardWriteRequest write, WriteOptions options) {
+    ReplicaId id, RouterDependencies dependencies, ShardWriteRequest write, WriteOptions options) {
 
   /** Returns how the write is ordered against the others of its shard. */
   LeaderWrite.Order order(ReplicaSet set) {

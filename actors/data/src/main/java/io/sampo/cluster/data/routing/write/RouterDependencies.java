@@ -1,35 +1,44 @@
 package io.sampo.cluster.data.routing.write;
 
+import io.sampo.cluster.data.routing.replica.CatalogGate;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.CommitVerifier;
 import io.sampo.shard.replication.ReplicaDeactivator;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.WriteLeader;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /**
- * What the routing of a write needs from its peer.
+ * The collaborators shared by all routers of a peer.
  *
- * @param here returns the local replica of a shard
- * @param lacksReplicas is told when a write finds too few replicas, so that they are recovered
- *     first
- * @param outOfService returns the error for all requests while this peer must not serve any
+ * @param here looks up a local replica, including damaged ones
+ * @param inOwnZone tells whether a peer has the same zone as this one
+ * @param lacksReplicas is told of a shard for which a request has found too few replicas in sync
  */
-public record WriteDependencies(
+public record RouterDependencies(
     Function<ReplicaId, Optional<ReplicaHandle>> here,
     RemoteShardClient others,
     ReplicaSetTracker sets,
     ClusterMembershipView peers,
+    Predicate<PeerId> inOwnZone,
     WriteLeader lead,
+    CommitVerifier verifier,
     ReplicaDeactivator deactivation,
     ReshardingWriteFence fence,
     Consumer<ReplicaId> lacksReplicas,
-    Supplier<Optional<Rejection>> outOfService,
-    Scheduler scheduler) {}
+    Scheduler scheduler) {
+
+  /** Returns the error of every request if this peer knows that its metadata are outdated. */
+  public Optional<Rejection> outOfService() {
+    return new CatalogGate(peers, scheduler).outOfService(sets.self());
+  }
+}

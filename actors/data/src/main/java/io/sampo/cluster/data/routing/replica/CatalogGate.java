@@ -1,4 +1,4 @@
-package io.sampo.cluster.data.routing;
+package io.sampo.cluster.data.routing.replica;
 
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.PeerHealth;
@@ -54,7 +54,7 @@ public record CatalogGate(ClusterMembershipView peers, Scheduler scheduler) {
   }
 
   /** Throws if a majority may have taken writes without this peer's knowledge. */
-  void requireContact(PeerId self) {
+  public void requireContact(PeerId self) {
     if (!hasContact(self)) {
       // Just after a start, the first heartbeats or an election are pending, so a read repeats.
       throw peers.isCutOff(self)
