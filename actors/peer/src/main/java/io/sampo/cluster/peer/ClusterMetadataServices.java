@@ -305,7 +305,7 @@ final class ClusterMetadataServices implements MetadataServices {
     new PeerRequestHandlers(
             parts, remote, client(parts.self(), parts.executors().gathers()), throttle)
         .start(data, updates, feed, issues);
-    var replication = data.replication();
+    var replication = data.replication;
     hasUnsharedWrites = replication.sets()::hasDisabledOthers;
     parts.liveness().onStall(ownThread("sampo-resume"), replication.caughtUp()::markAllStale);
     parts.liveness().onBeat(replication.partitionHealing()::check);
@@ -314,7 +314,7 @@ final class ClusterMetadataServices implements MetadataServices {
         replication.caughtUp().markAllStale();
       }
     });
-    status.serve(data.registry(), parts.executors().management());
+    status.serve(data.registry, parts.executors().management());
     placement.balancer.start();
     LocalPeerRemovalDetector.start(group, metadata, status, settings.scheduler(), this::leave);
   }

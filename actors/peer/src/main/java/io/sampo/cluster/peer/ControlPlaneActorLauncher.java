@@ -53,7 +53,7 @@ record ControlPlaneActorLauncher(
                 peers::hasPassed,
                 Optional.of(
                     new Coordinator.Helpers(
-                        transfers, settings.metrics().transfers(), region, reachable)),
+                        transfers, settings.metrics().transfers, region, reachable)),
                 settings.maxCollections()),
             "coordinator"));
   }

@@ -37,8 +37,7 @@ final class ControlPlaneWiring {
     parts.network().onMessage(PeerRpcService.RAFT, group::receive);
     RaftProposalForwarder.serve(others.controlCalls, group);
     log =
-        new RaftProposalClient(
-            group, this::propose, settings.scheduler(), settings.metrics().raft());
+        new RaftProposalClient(group, this::propose, settings.scheduler(), settings.metrics().raft);
     controlPlane =
         new ControlPlane<>(
             new ControlPlane.Dependencies(

@@ -93,25 +93,28 @@ final class DataPlane {
   private final Catalog catalog;
   private final HistoryRetention retention;
   private final CatalogSchemas schemas;
-  private final ReplicaRegistry registry;
+  final ReplicaRegistry registry;
   private final ShardFolders folders;
   private final CollectionInfoFileWriter copies;
   private final ReplicaClient client;
-  private final InSyncReplicaProbe probe;
-  private final Custody custody;
+  final InSyncReplicaProbe probe;
+  final Custody custody;
   private final RetentionWindow window;
-  private final ReplicationComponents replication;
-  private final ActorRef<LocalReplicaManager.Command> host;
-  private final DefaultLocalReplicaFileStore files;
-  private final Scrubber scrubber;
+  final ReplicationComponents replication;
+  final ActorRef<LocalReplicaManager.Command> host;
+  final DefaultLocalReplicaFileStore files;
+  final Scrubber scrubber;
   private final SalvageContext salvage;
 
-  private final RepairedVectors repairs;
-  private final DamagedFiles damagedFiles;
-  private final ExpiredPointDeleter expiredPoints;
-  private final DeletedDataEraser eraser;
-  private final RecallSampler recall;
-  private final Executor moves;
+  final RepairedVectors repairs;
+  final DamagedFiles damagedFiles;
+  final ExpiredPointDeleter expiredPoints;
+  final DeletedDataEraser eraser;
+  final RecallSampler recall;
+
+  /** The executor that reads and writes the points that resharding moves. */
+  final Executor moves;
+
   private final ClusterClock clock;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
@@ -145,7 +148,7 @@ final class DataPlane {
     JournalExtension.install(
         system,
         retention::sinceMillis,
-        services.health().watching(settings.metrics().journal()),
+        services.health().watching(settings.metrics().journal),
         new LocalWalOwner(disk, folders, catalog::state, registry, damagedFiles::add));
     copies =
         new CollectionInfoFileWriter(
@@ -180,7 +183,7 @@ final class DataPlane {
                 calls,
                 window,
                 settings.optimizers(),
-                command -> host().tell(command),
+                this::tellHost,
                 settings.scheduler(),
                 executors.chores(),
                 executors.restores()));
@@ -243,6 +246,10 @@ final class DataPlane {
         new DefaultLocalReplicaFileStore(
             folders.frozen(), catalog, folders, self, space, host::tell);
     contents.discard(folders.frozen());
+  }
+
+  private void tellHost(LocalReplicaManager.Command command) {
+    host.tell(command);
   }
 
   private RetentionWindow newRetentionWindow(IntSupplier safeDiskPercent) {
@@ -332,18 +339,6 @@ final class DataPlane {
   /** Returns this peer's time, or the median of all peers if that is far from it. */
   private Instant now() {
     return services.peers().bounded(settings.clock().instant());
-  }
-
-  Scrubber scrubber() {
-    return scrubber;
-  }
-
-  DamagedFiles damagedFiles() {
-    return damagedFiles;
-  }
-
-  RepairedVectors repairs() {
-    return repairs;
   }
 
   private LocalShardEngineFactory engines(
@@ -462,21 +457,9 @@ final class DataPlane {
             });
   }
 
-  DeletedDataEraser eraser() {
-    return eraser;
-  }
-
   /** Returns the test whether the disk can afford files that no replica needs. */
   BooleanSupplier hasRoom() {
     return window.hasRoom();
-  }
-
-  Custody custody() {
-    return custody;
-  }
-
-  InSyncReplicaProbe probe() {
-    return probe;
   }
 
   private boolean hasCurrentCatalog() {
@@ -493,34 +476,5 @@ final class DataPlane {
     var stopped = new CompletableFuture<Void>();
     host.tell(new LocalReplicaManager.Command.Stop(stopped));
     return stopped;
-  }
-
-  ExpiredPointDeleter expiredPoints() {
-    return expiredPoints;
-  }
-
-  /** Returns the executor that reads and writes the points that resharding moves. */
-  Executor moves() {
-    return moves;
-  }
-
-  RecallSampler recall() {
-    return recall;
-  }
-
-  ReplicaRegistry registry() {
-    return registry;
-  }
-
-  ReplicationComponents replication() {
-    return replication;
-  }
-
-  ActorRef<LocalReplicaManager.Command> host() {
-    return host;
-  }
-
-  DefaultLocalReplicaFileStore files() {
-    return files;
   }
 }

@@ -131,7 +131,7 @@ public final class LocalNode {
   private void openShards() {
     parts.openings.know(parts.catalog.state());
     parts.catalog.listenToCollections(parts.openings::know);
-    parts.data.registry().onOpened(parts.openings::opened);
+    parts.data.registry.onOpened(parts.openings::opened);
     parts.data.openShards(loaded, parts.incarnations);
     loaded.whenComplete((_, _) -> {
       parts.standby.start();
@@ -225,11 +225,11 @@ public final class LocalNode {
 
   /** Runs a whole pass of the scrub at full speed. Blocks. */
   public void scrubNow() {
-    parts.data.scrubber().scrubAll();
+    parts.data.scrubber.scrubAll();
   }
 
   public JitWarmupDataSource warmup() {
-    return new JitWarmupDataSource(parts.self, parts.services, parts.data.registry(), parts.apis);
+    return new JitWarmupDataSource(parts.self, parts.services, parts.data.registry, parts.apis);
   }
 
   public SnapshotsApi snapshots() {

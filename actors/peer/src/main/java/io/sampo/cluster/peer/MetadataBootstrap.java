@@ -89,8 +89,8 @@ final class MetadataBootstrap {
         settings.cluster().isPresent()
             ? boot.clustered(settings.cluster().get(), executors, assemble)
             : assemble.apply(boot.starter.self(), boot.single(system, executors));
-    node.dataPlane().scrubber().add(boot.volume.raftFolder(), boot.files);
-    boot.files.reportTo(node.dataPlane().damagedFiles()::add);
+    node.dataPlane().scrubber.add(boot.volume.raftFolder(), boot.files);
+    boot.files.reportTo(node.dataPlane().damagedFiles::add);
     node.loaded().whenComplete((_, _) -> stops.clear());
     return node;
   }
@@ -157,7 +157,7 @@ final class MetadataBootstrap {
             RaftThread.named("sampo-raft"),
             new Random(membership.member().value()),
             new SecureRandom()::nextLong,
-            settings.metrics().raft());
+            settings.metrics().raft);
     var start = new RaftStartMode.Restored(membership.member(), membership.cluster());
     var group = MicroRaftGroup.start(start, raft, dependencies);
     stops.push(() -> group.stop().toCompletableFuture().join());

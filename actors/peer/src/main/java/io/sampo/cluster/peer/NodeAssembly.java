@@ -145,7 +145,7 @@ final class NodeAssembly {
     localFeed =
         new LocalFeed(
             catalog,
-            data.registry(),
+            data.registry,
             new WalOperationReader(system),
             apis.updates()::awaitCommitted,
             settings.scheduler(),
@@ -154,22 +154,22 @@ final class NodeAssembly {
     changes = newChanges(feed);
     var report =
         new CollectionClusterInfoProvider(
-            catalog, data.registry(), self, executors.management(), executors.reads());
-    cluster = services.operations(report, data.registry(), loaded);
+            catalog, data.registry, self, executors.management(), executors.reads());
+    cluster = services.operations(report, data.registry, loaded);
     openings = new CollectionLoadTimes(settings.nanoTime());
     var counts = new SnapshotOperationCounters();
     telemetry =
         new CollectionTelemetryCollector(
             self,
             catalog,
-            data.registry(),
+            data.registry,
             services.calls(),
             openings,
             counts,
             executors.management());
     positions =
         new ReplicaLagTracker(
-            self, catalog::state, data.registry(), calls, this::now, executors.management());
+            self, catalog::state, data.registry, calls, this::now, executors.management());
     incarnations =
         new ShardIncarnations(self, catalog, commands, apis.routes(), services.peers(), positions);
     salvages = data.startSalvages();
@@ -218,12 +218,12 @@ final class NodeAssembly {
             quotas, services.share(quotas, executors.gathers()), settings.nanoTime()),
         new IssueRegistry(
             catalog::state,
-            data.registry()::find,
+            data.registry::find,
             findings::findings,
-            data.recall()::reports,
-            data.repairs(),
-            data.damagedFiles(),
-            new KeptFiles(data.custody()::reports),
+            data.recall::reports,
+            data.repairs,
+            data.damagedFiles,
+            new KeptFiles(data.custody::reports),
             settings.clock(),
             settings.get(ServiceKeys.SLOW_QUERY_TIME)),
         commands);
@@ -234,7 +234,7 @@ final class NodeAssembly {
         settings.inference(),
         new InferenceService.Dependencies(
             executors.gathers(),
-            settings.metrics().inference(),
+            settings.metrics().inference,
             settings.memory().limitBytes(),
             settings.get(StorageKeys.SEARCH_TIMEOUT),
             settings.scheduler(),
@@ -262,14 +262,14 @@ final class NodeAssembly {
             foundation.store(),
             foundation.temporary(),
             apis.collections(),
-            data.registry(),
+            data.registry,
             services.client(self, executors.gathers()),
-            data.files(),
+            data.files,
             services.files(),
-            data.custody(),
+            data.custody,
             incarnations,
-            data.replication().catchUp(),
-            data.replication().pointCopy(),
+            data.replication.catchUp(),
+            data.replication.pointCopy(),
             apis.restoration(),
             data.scratchEngines(),
             settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
@@ -288,14 +288,14 @@ final class NodeAssembly {
         new NodeHealthProbe.Dependencies(
             self,
             catalog,
-            data.registry(),
+            data.registry,
             cluster,
             services.peers(),
             findings::findings,
             positions,
             snapshots.backups().schedules(),
             snapshots.archives(),
-            data.recall(),
+            data.recall,
             executors.management()));
   }
 
@@ -311,7 +311,7 @@ final class NodeAssembly {
             apis.collections(),
             apis.stamped(),
             feed,
-            data.replication().verifier(),
+            data.replication.verifier(),
             calls,
             clock,
             settings.scheduler(),
@@ -329,9 +329,9 @@ final class NodeAssembly {
     // their concurrency themselves.
     Executor ownThread = task -> Thread.ofPlatform().daemon().name("sampo-diagnostics").start(task);
     return new NodeDiagnostics(
-        new MemoryReporter(catalog, data.registry(), calls, ownThread),
+        new MemoryReporter(catalog, data.registry, calls, ownThread),
         new AuditSearch(audit, calls, ownThread),
-        data.recall(),
+        data.recall,
         logging);
   }
 
@@ -344,7 +344,7 @@ final class NodeAssembly {
         new ClusterOverviewService.Dependencies(
             self,
             catalog,
-            data.registry(),
+            data.registry,
             cluster,
             services.peers(),
             services::coordinatorHost,
@@ -354,10 +354,10 @@ final class NodeAssembly {
             requests,
             resources,
             apis.routes()::readLatencies,
-            data.custody()::unusedData,
+            data.custody::unusedData,
             upkeep.issues()::damage,
             positions,
-            data.replication().tombstones(),
+            data.replication.tombstones(),
             settings.nanoTime(),
             executors.management()));
   }

@@ -18,10 +18,10 @@ import kamon.metric.Timer;
 /** A node's Kamon instruments. Recording takes no lock and does not allocate. */
 public final class NodeMetrics {
   private final MetricBuilding kamon;
-  private final JournalMetrics journal;
-  private final RaftMetrics raft;
-  private final TransferMetrics transfers;
-  private final InferenceMetrics inference;
+  final JournalMetrics journal;
+  final RaftMetrics raft;
+  final TransferMetrics transfers;
+  final InferenceMetrics inference;
   private final Counter controlPlaneRestarts;
   private final Counter differences;
   private final Counter expiredPoints;
@@ -81,22 +81,6 @@ public final class NodeMetrics {
 
   private Gauge gauge(String name, String description) {
     return kamon.gauge(name, description).withoutTags();
-  }
-
-  JournalMetrics journal() {
-    return journal;
-  }
-
-  InferenceMetrics inference() {
-    return inference;
-  }
-
-  RaftMetrics raft() {
-    return raft;
-  }
-
-  TransferMetrics transfers() {
-    return transfers;
   }
 
   void controlPlaneRestarted() {

@@ -43,9 +43,9 @@ record PeerRequestHandlers(
     var catalog = parts.metadata().catalog();
     var settings = parts.settings();
     var executors = parts.executors();
-    var replicas = data.registry();
-    var replication = data.replication();
-    var files = data.files();
+    var replicas = data.registry;
+    var replication = data.replication;
+    var files = data.files;
     var nanoTime = settings.nanoTime();
     var gathers = executors.gathers();
     var frozen = new ReplicaFileSnapshotStore(replicas, catalog, files.frozen(), nanoTime, gathers);
@@ -61,7 +61,7 @@ record PeerRequestHandlers(
         new ReplicaPointStreamer(
             replicas,
             nanoTime,
-            data.moves(),
+            data.moves,
             new PointStreamPacer(
                 throttle,
                 settings.scheduler(),
@@ -75,7 +75,7 @@ record PeerRequestHandlers(
                 fileCopy,
                 new FilteredPointSender(feed, others::merge),
                 new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
-                data.moves()),
+                data.moves),
             updates,
             localFeed,
             executors.reads(),

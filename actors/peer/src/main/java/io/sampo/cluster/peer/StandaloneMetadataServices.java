@@ -68,7 +68,7 @@ record StandaloneMetadataServices(
         (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("no other peer"));
     RaftJournalExtension.of(system)
         .connect(
-            new RaftProposalClient(group, nobody, settings.scheduler(), settings.metrics().raft()),
+            new RaftProposalClient(group, nobody, settings.scheduler(), settings.metrics().raft),
             metadata,
             settings.uuids().get());
     var coordinator =

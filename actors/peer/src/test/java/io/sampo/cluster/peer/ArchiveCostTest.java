@@ -119,14 +119,14 @@ class ArchiveCostTest extends ArchiveFixture {
     var written = state(node);
     awaitArchived(node);
     var files = storedFiles("archives");
-    Polling.await(() -> node.node().dataPlane().registry().resident().isEmpty());
-    long closings = node.node().dataPlane().registry().counts().closings();
+    Polling.await(() -> node.node().dataPlane().registry.resident().isEmpty());
+    long closings = node.node().dataPlane().registry.counts().closings();
 
     awaitArchived(node);
     long idle = awaitArchived(node);
 
     assertThat(storedFiles("archives")).isEqualTo(files);
-    assertThat(node.node().dataPlane().registry().counts())
+    assertThat(node.node().dataPlane().registry.counts())
         .isEqualTo(new ReplicaRegistry.Counts(0, 1, closings));
     assertRestores(node, new State(idle, written.points()));
   }

@@ -46,7 +46,7 @@ class ArchiveExpiryTest extends ArchiveFixture {
     awaitArchived(first);
     awaitBaseAfterRetention(first);
     Polling.await(() -> lastVacuum(first).isPresent());
-    Polling.await(() -> first.node().dataPlane().registry().resident().isEmpty());
+    Polling.await(() -> first.node().dataPlane().registry.resident().isEmpty());
     stopPeers();
     var node = start(1, first.port(), residency);
 

@@ -414,7 +414,7 @@ class BackupsTest {
 
   /** Waits until a backup would copy the peer's replicas. It passes over those that just opened. */
   private static void awaitCurrent(TestNode peer) {
-    var registry = peer.node().dataPlane().registry();
+    var registry = peer.node().dataPlane().registry;
     var entry = entry(peer);
     for (int shard : entry.shards().keySet()) {
       var id = entry.replica(new ShardId(shard));

@@ -112,7 +112,7 @@ class BorrowedLinksTest {
   private static void streamAnew(TestNode source, TestNode target) {
     var collections = source.node().collections();
     get(collections.changeShards("c", new ReplicaChangeRequest.Drop(SHARD, target.id()), null));
-    Polling.await(() -> target.node().dataPlane().registry().all().isEmpty());
+    Polling.await(() -> target.node().dataPlane().registry.all().isEmpty());
     var route = new ReplicaChangeRequest.TransferRoute(SHARD, null, source.id(), target.id());
     var transfer = new ReplicaChangeRequest.Transfer(route, true, TransferMethod.STREAM_RECORDS);
     get(collections.changeShards("c", transfer, null));

@@ -275,7 +275,7 @@ class ChangesTest {
         collections()
             .changeShards("c", new ReplicaChangeRequest.Transfer(route, false, method), PATIENCE));
     var id = entry().replica(new ShardId(shard));
-    Polling.await(() -> from.node().dataPlane().registry().find(id).isEmpty());
+    Polling.await(() -> from.node().dataPlane().registry.find(id).isEmpty());
   }
 
   @Test
@@ -304,7 +304,7 @@ class ChangesTest {
     clockAhead = Duration.ofMinutes(5);
     var before = peer.node().parts.feed.head(entry().uuid(), null);
     Polling.await(() -> {
-      peer.node().dataPlane().expiredPoints().runRound();
+      peer.node().dataPlane().expiredPoints.runRound();
       drain();
       return copy.size() == 10;
     });
@@ -438,7 +438,7 @@ class ChangesTest {
     create(2, 1, null);
     drain();
     churn(0);
-    Polling.await(() -> first.node().dataPlane().registry().counts().open() == 0);
+    Polling.await(() -> first.node().dataPlane().registry.counts().open() == 0);
     peers.removeLast().close();
     var peer = start(1, first.port(), ResidencySettings.UNLIMITED);
     var head = peer.node().parts.feed.head(entry().uuid(), null);
@@ -454,7 +454,7 @@ class ChangesTest {
     cursor = null;
     apply(get(request(peer, ChangesApi.Start.NOW, Duration.ZERO)));
     assertThat(get(request(peer, ChangesApi.Start.NOW, Duration.ofMillis(100))).more()).isFalse();
-    assertThat(peer.node().dataPlane().registry().counts().open()).isZero();
+    assertThat(peer.node().dataPlane().registry.counts().open()).isZero();
 
     cursor = old;
     drain();

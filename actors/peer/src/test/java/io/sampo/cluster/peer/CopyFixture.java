@@ -81,7 +81,7 @@ abstract class CopyFixture extends ArchiveFixture {
   }
 
   static Optional<ReplicaHandle> replica(TestNode peer) {
-    return peer.node().dataPlane().registry().find(entry(peer).replica(new ShardId(0)));
+    return peer.node().dataPlane().registry.find(entry(peer).replica(new ShardId(0)));
   }
 
   /** Before that flush, a replica would undo any damage by replaying its WAL. */

@@ -142,7 +142,7 @@ class CustodyTest {
     start(1);
     Polling.await(() -> !issues(1, Issue.KeptFiles.class).isEmpty());
     assertThat(shardFolder(1, 1)).doesNotExist();
-    assertThat(peer(1).node().dataPlane().custody().unusedData())
+    assertThat(peer(1).node().dataPlane().custody.unusedData())
         .map(UnusedData::collection)
         .containsExactly("c");
     stopAll();
@@ -168,7 +168,7 @@ class CustodyTest {
 
     awaitCount(BOB, 20);
     Polling.await(() -> !issues(1, Issue.KeptFiles.class).isEmpty());
-    assertThat(peer(1).node().dataPlane().custody().reports().keySet())
+    assertThat(peer(1).node().dataPlane().custody.reports().keySet())
         .singleElement()
         .asString()
         .endsWith("collections/c/1");

@@ -140,17 +140,17 @@ class DeletedDataTest {
                 .residency(new ResidencySettings(Duration.ofMillis(200), 100));
     var node = start(idle);
     fill(node, 2);
-    node.node().dataPlane().eraser().runRound();
+    node.node().dataPlane().eraser.runRound();
     assertThat(kindsOfDeletedIn("peer-1/collections")).containsAll(KINDS);
     assertThat(kindsOfDeletedIn("peer-1/journal")).containsAll(KINDS);
 
     for (int restart = 0; restart < 3; restart++) {
-      var registry = node.node().dataPlane().registry();
+      var registry = node.node().dataPlane().registry;
       Polling.await(() -> registry.resident().isEmpty());
       stop();
       clockOffsetMillis.addAndGet(Duration.ofDays(2).toMillis());
       node = start(idle);
-      node.node().dataPlane().eraser().runRound();
+      node.node().dataPlane().eraser.runRound();
     }
 
     Polling.await(() -> kindsOfDeletedIn("peer-1").isEmpty());

@@ -152,7 +152,7 @@ class ExpiryTest {
   }
 
   private void runDeletion() {
-    peers.forEach(peer -> peer.node().dataPlane().expiredPoints().runRound());
+    peers.forEach(peer -> peer.node().dataPlane().expiredPoints.runRound());
   }
 
   private void awaitStored(long points) {
@@ -342,7 +342,7 @@ class ExpiryTest {
     var id = entry.replica(new ShardId(0));
     var leader = entry.epochsOf(id.shard()).leader() == first.id().value() ? first : second;
     var other = leader.id().equals(first.id()) ? second : first;
-    var replica = other.node().dataPlane().registry().find(id).orElseThrow();
+    var replica = other.node().dataPlane().registry.find(id).orElseThrow();
     var stamp = new Stamp(other.id(), 1, 1, get(replica.log().fsmState()).latestHlt() + 1);
     var renewal = new UpdateOperation.SetPayload(ids(0, 10), seenAt(START), null);
     get(

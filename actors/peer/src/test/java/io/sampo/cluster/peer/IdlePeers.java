@@ -109,7 +109,7 @@ final class IdlePeers implements AutoCloseable {
   }
 
   static ReplicaRegistry replicas(TestNode peer) {
-    return peer.node().dataPlane().registry();
+    return peer.node().dataPlane().registry;
   }
 
   /** Gives {@link #AT} a payload index. */

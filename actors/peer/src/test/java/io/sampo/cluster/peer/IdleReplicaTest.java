@@ -240,7 +240,7 @@ class IdleReplicaTest {
     expireAfter(peer, Duration.ofHours(1));
     Polling.await(() -> replicas(peer).counts().closings() >= closings + 2);
     var restarted = peers.restart(peers.stopLast());
-    var deleter = restarted.node().dataPlane().expiredPoints();
+    var deleter = restarted.node().dataPlane().expiredPoints;
 
     clockAhead = Duration.ofMinutes(30);
     deleter.runRound();

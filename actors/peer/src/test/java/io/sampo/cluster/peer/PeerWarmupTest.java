@@ -65,7 +65,7 @@ class PeerWarmupTest {
     var points = LongStream.range(0, 50).mapToObj(PeerWarmupTest::point).toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
     get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
-    var own = peer.node().dataPlane().registry().resident().keySet().iterator().next();
+    var own = peer.node().dataPlane().registry.resident().keySet().iterator().next();
     var warmup =
         peer.node().warmup().points(new JitWarmupDataSource.Target("c", own.shard(), "", 2, true));
 
@@ -91,7 +91,7 @@ class PeerWarmupTest {
 
   private long comparedBytes() {
     return peers.stream()
-        .flatMap(peer -> peer.node().dataPlane().registry().resident().values().stream())
+        .flatMap(peer -> peer.node().dataPlane().registry.resident().values().stream())
         .map(replica -> replica.stats().engine().usage())
         .mapToLong(ShardStats.Usage::vectorBytesCompared)
         .sum();

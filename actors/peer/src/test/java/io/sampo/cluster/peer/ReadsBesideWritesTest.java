@@ -286,7 +286,7 @@ class ReadsBesideWritesTest {
     var source = PEERS.getLast();
 
     moveShards(source, PEERS.get(1));
-    Polling.await(() -> source.node().dataPlane().registry().all().isEmpty());
+    Polling.await(() -> source.node().dataPlane().registry.all().isEmpty());
     changeAll();
 
     reads.forEach(Started::assertHasAllOfAnn);
