@@ -66,7 +66,7 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
     var range = candidates.at(atMillis);
     var request =
         new ArchiveCalls.RestoreMoment(range.collection(), range.chain(), atMillis, target);
-    var response = context.peers().ask(range.peer(), ArchiveCalls.RESTORE_MOMENT, request).join();
+    var response = context.peers().await(range.peer(), ArchiveCalls.RESTORE_MOMENT, request);
     response.texts().forEach(warnings);
     return new Restored(range.name(), Instant.ofEpochMilli(atMillis), target);
   }

@@ -217,7 +217,7 @@ public final class BackupService implements BackupsApi {
 
   /** Calls a peer whose store has the backup. Blocks. */
   <Q, R> R route(String backup, PeerCall<Q, R> call, Q request) {
-    return peers.ask(local.locate(backup), call, request).join();
+    return peers.await(local.locate(backup), call, request);
   }
 
   private <T> CompletionStage<T> run(String action, Supplier<T> work) {

@@ -228,13 +228,10 @@ public final class BackupSource implements RestoreSource {
       RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex) {
     var stored = stored(plan, shard);
     stage(holder, stored).join(); // again if the holder has restarted
-    return peers
-        .ask(
-            holder,
-            BackupCalls.INSTALL,
-            new BackupCalls.Install(
-                stored, target.collection(), target.shard(), catalogIndex, plan.keepsKeys()))
-        .join();
+    var request =
+        new BackupCalls.Install(
+            stored, target.collection(), target.shard(), catalogIndex, plan.keepsKeys());
+    return peers.await(holder, BackupCalls.INSTALL, request);
   }
 
   @Override

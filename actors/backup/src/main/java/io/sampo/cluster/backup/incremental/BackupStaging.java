@@ -112,7 +112,7 @@ record BackupStaging(BackupContext context, BackupRepository repository) {
           new BackupCalls.ReadChunk(
               shard.pool(), UUID.fromString(key), rest.offsetBytes(), CHUNK_BYTES);
       return new ByteArrayInputStream(
-          context.peers().ask(shard.source(), BackupCalls.READ_CHUNK, request).join());
+          context.peers().await(shard.source(), BackupCalls.READ_CHUNK, request));
     });
   }
 

@@ -4,6 +4,7 @@ import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.task.BackupContext;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.runtime.ClusterClock;
@@ -50,7 +51,7 @@ public record ScheduledBackups(
     var sessions = ScheduleSessions.of(state, stored.name()).with(session, sequence, listed);
     Futures.join(context.commands().execute(sessions.toCommand(stored.name()), null));
     var run = new BackupCreator.ScheduledRun(stored, sequence, session);
-    return Futures.join(local.create(collectionsOf(stored), Optional.of(run)));
+    return PeerTasks.await(local.create(collectionsOf(stored), Optional.of(run)));
   }
 
   /**
@@ -115,7 +116,7 @@ public record ScheduledBackups(
       checks.add(context.peers().ask(store.getKey(), BackupCalls.FIND_DAMAGED, request));
     }
     return checks.stream()
-        .flatMap(check -> check.join().names().stream())
+        .flatMap(check -> PeerTasks.await(check).names().stream())
         .collect(Collectors.toSet());
   }
 

@@ -6,7 +6,6 @@ import io.sampo.cluster.backup.store.SnapshotDirectory;
 import io.sampo.cluster.backup.store.SnapshotNames;
 import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.runtime.Futures;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.ImmutableFileOperations;
@@ -104,7 +103,7 @@ public record StoreCopier(Path root, TemporaryFiles temporary, PeerTasks peers) 
 
   private Wanted offer(PeerId peer, List<Path> files) {
     var offers = files.stream().filter(DISK::exists).map(this::describe).toList();
-    return Futures.join(peers.ask(peer, BackupCalls.OFFER, new BackupCalls.Offer(offers)));
+    return peers.await(peer, BackupCalls.OFFER, new BackupCalls.Offer(offers));
   }
 
   private FileOffer describe(Path file) {
@@ -130,11 +129,8 @@ public record StoreCopier(Path root, TemporaryFiles temporary, PeerTasks peers) 
       for (long offset = 0; !isLast; offset += PIECE_BYTES) {
         var bytes = in.readNBytes(PIECE_BYTES);
         isLast = bytes.length < PIECE_BYTES;
-        Futures.join(
-            peers.ask(
-                peer,
-                BackupCalls.PIECE,
-                new BackupCalls.Piece(offer, offset, bytes, isLast, checksum)));
+        var piece = new BackupCalls.Piece(offer, offset, bytes, isLast, checksum);
+        peers.await(peer, BackupCalls.PIECE, piece);
       }
     } catch (IOException | StorageException e) {
       if (DISK.exists(file)) { // otherwise it has expired meanwhile

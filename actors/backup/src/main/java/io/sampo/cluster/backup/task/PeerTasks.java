@@ -14,6 +14,9 @@ import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -90,6 +93,26 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
               : RejectedException.shardUnavailable(
                   "peer %s does not respond: %s".formatted(peer, cause.getMessage()));
         });
+  }
+
+  /** Asks a peer, and {@linkplain #await waits} for its response. */
+  public <Q, R> R await(PeerId peer, PeerCall<Q, R> call, Q request) {
+    return await(ask(peer, call, request));
+  }
+
+  /**
+   * Joins a task, unless the thread is interrupted. A peer that stops discards its queued tasks,
+   * which then never complete, and waits for the threads that it has interrupted.
+   */
+  public static <T> T await(CompletionStage<T> task) {
+    try {
+      return task.toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      throw new CompletionException(e.getCause());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CompletionException(RejectedException.shardUnavailable("this peer is stopping"));
+    }
   }
 
   /**
