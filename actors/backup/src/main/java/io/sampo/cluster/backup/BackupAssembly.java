@@ -78,13 +78,8 @@ public final class BackupAssembly {
     archives = new ArchiveService(archiveContext(feed, stamped), foundation.archiverClient());
     restoreClient = new PeerRestoreClient(context, local::find);
     restores = new RestoreService(context, restoreClient, staged, this::reopen);
-    backups = new BackupService(context, local, archives, restores);
-    var creator =
-        new SnapshotCreator(
-            captures,
-            context.temporary(),
-            context.memory(),
-            () -> context.members().bounded(context.clock().instant()));
+    backups = new BackupService(context, local, archives.verifier(), restores);
+    var creator = new SnapshotCreator(context, captures);
     snapshots =
         new SnapshotService(
             context, settings, creator, staged, restores, counts, backups, archives);
@@ -117,7 +112,7 @@ public final class BackupAssembly {
   private RestoreSource reopen(RestoreEntry.Job job) {
     return switch (job.source()) {
       case RestoreEntry.Source.Backup backup ->
-          local.open(job.id(), backup, archives::inspectBases);
+          local.open(job.id(), backup, archives.verifier()::inspectBases);
       case RestoreEntry.Source.Archive archive -> archives.open(job.id(), archive);
       case RestoreEntry.Source.Fork fork ->
           throw new IllegalArgumentException(fork + " is not read");

@@ -2,9 +2,9 @@ package io.sampo.cluster.backup;
 
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.ArchiveClaims;
+import io.sampo.cluster.backup.archive.ArchiveReader;
 import io.sampo.cluster.backup.archive.ArchiveRepository;
 import io.sampo.cluster.backup.archive.ArchiverClient;
-import io.sampo.cluster.backup.archive.ClusterArchiveReader;
 import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
@@ -33,7 +33,7 @@ public record BackupFoundation(
     PeerTasks peers,
     ArchiveRepository repository,
     ArchiverClient archiverClient,
-    ClusterArchiveReader archiveReader,
+    ArchiveReader archiveReader,
     MetadataCommandClient commands) {
 
   /** Opens the store; {@code tasks} has a thread for each task, which may block. */
@@ -75,7 +75,7 @@ public record BackupFoundation(
         peers,
         repository,
         client,
-        new ClusterArchiveReader(catalog, clock, repository, peers),
+        new ArchiveReader(catalog, clock, repository, peers),
         commands.with(client));
   }
 

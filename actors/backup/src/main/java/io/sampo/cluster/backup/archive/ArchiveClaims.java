@@ -6,7 +6,6 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.PeerId;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -145,8 +144,7 @@ public final class ArchiveClaims {
   }
 
   private static CatalogCommand write(String key, Object value) {
-    return new CatalogCommand.SetKey(
-        key, new String(CatalogCodec.write(value, value.getClass()), StandardCharsets.UTF_8));
+    return new CatalogCommand.SetKey(key, CatalogCodec.text(value));
   }
 
   /** Selects the peer that claims a collection next. Collections spread evenly over the peers. */

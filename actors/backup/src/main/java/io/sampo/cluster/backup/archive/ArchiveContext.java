@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.BaseIndex;
 import io.sampo.cluster.backup.incremental.LocalBackups;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -57,6 +58,10 @@ public record ArchiveContext(
 
   ChunkRepository chunks() {
     return repository.chunks();
+  }
+
+  BaseIndex bases() {
+    return backups.bases();
   }
 
   Optional<CollectionEntry> archived(UUID collection) {

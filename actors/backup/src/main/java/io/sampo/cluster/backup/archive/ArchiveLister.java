@@ -119,14 +119,9 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
   List<ArchiveCalls.Archiving> archiving(boolean durably) {
     var all = new ArrayList<>(durably ? archivers.describeDurably() : archivers.describe());
     if (all.size() < archivers.collections().size()) {
-      for (var listing :
-          context
-              .peers()
-              .askOthers(ArchiveCalls.LIST_ARCHIVING, new ArchiveCalls.ListArchiving(durably))
-              .byPeer()
-              .values()) {
-        all.addAll(listing.collections());
-      }
+      var request = new ArchiveCalls.ListArchiving(durably);
+      var responses = context.peers().askOthers(ArchiveCalls.LIST_ARCHIVING, request);
+      responses.byPeer().values().forEach(listing -> all.addAll(listing.collections()));
     }
     return all;
   }

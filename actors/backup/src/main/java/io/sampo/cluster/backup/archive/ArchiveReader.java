@@ -1,25 +1,42 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.feed.FeedArchive;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.ClusterClock;
+import io.sampo.runtime.Futures;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads a shard's operations from this peer's store, for a reader of the feed whose next operations
- * no WAL has. Methods block.
+ * Reads a shard's archived operations, for a reader of the feed whose next operations no WAL has.
+ * They come from this peer's store, and otherwise from that of the peer that archives. Methods
+ * block.
  */
-final class ArchiveReader implements FeedArchive {
+public final class ArchiveReader implements FeedArchive {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveReader.class);
+
+  /** The most bytes of operations in one response to another peer. */
+  private static final long MAX_RESPONSE_BYTES = 1L << 20;
+
   /**
    * The most chunks that one read decodes. A bound is needed because the chunks after the first may
    * have no operation of the shard.
@@ -37,18 +54,69 @@ final class ArchiveReader implements FeedArchive {
   private final Catalog catalog;
   private final ClusterClock clock;
   private final ArchiveRepository repository;
+  private final PeerTasks peers;
 
   /** The chunk in which the last read of a shard ended. The next one usually starts there. */
   private final Map<Place, Long> hints = new ConcurrentHashMap<>();
 
-  ArchiveReader(Catalog catalog, ClusterClock clock, ArchiveRepository repository) {
+  public ArchiveReader(
+      Catalog catalog, ClusterClock clock, ArchiveRepository repository, PeerTasks peers) {
     this.catalog = catalog;
     this.clock = clock;
     this.repository = repository;
+    this.peers = peers;
+  }
+
+  /** Starts serving other peers' reads of this peer's store. */
+  public void serve(Executor tasks) {
+    peers.serve(ArchiveCalls.READ_OPERATIONS, tasks, this::readHere);
   }
 
   @Override
   public List<FeedOperation> read(
+      UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
+    try {
+      var found = readStore(collection, log, known, wanted, maxBytes);
+      var peer =
+          ArchiveClaims.holder(catalog.state(), collection)
+              .filter(other -> !other.equals(peers.self()));
+      if (!found.isEmpty() || peer.isEmpty()) {
+        return found;
+      }
+      var request =
+          new ArchiveCalls.ReadOperations(
+              collection,
+              log,
+              VersionVectorCodec.write(known),
+              VersionVectorCodec.write(wanted),
+              Math.min(maxBytes, MAX_RESPONSE_BYTES));
+      return ChunkCodec.read(peers.await(peer.get(), ArchiveCalls.READ_OPERATIONS, request))
+          .operations()
+          .toList();
+    } catch (BadSnapshotException | RejectedException | StorageException | CompletionException e) {
+      var cause = Futures.cause(e);
+      if (cause instanceof RejectedException rejected
+          && rejected.rejection() instanceof Rejection.BadInput) {
+        LOG.warn("Cannot read archived operations: {}", cause.getMessage());
+        return List.of();
+      }
+      throw RejectedException.shardUnavailable("the archive cannot be read: " + cause.getMessage());
+    }
+  }
+
+  private byte[] readHere(ArchiveCalls.ReadOperations request) {
+    var operations =
+        readStore(
+            request.collection(),
+            request.log(),
+            VersionVectorCodec.read(request.known()),
+            VersionVectorCodec.read(request.wanted()),
+            request.maxBytes());
+    return ChunkCodec.write(
+        new Chunk("", List.of(), List.of(new Chunk.Section(request.log(), operations))));
+  }
+
+  private List<FeedOperation> readStore(
       UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
     var retention =
         ArchiveClaims.archived(catalog.state(), collection)

@@ -2,7 +2,6 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.incremental.BackupService;
-import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.task.FailureLog;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Routes each request for an archive to the peer that writes or stores it, and runs this peer's
  * part of it.
  */
-public final class ArchiveService implements ArchivesApi, BackupService.Archives {
+public final class ArchiveService implements ArchivesApi {
   /**
    * How far in the future a flush waits for its moment. That allows for a requesting peer whose
    * clock is slightly ahead.
@@ -157,12 +156,8 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
           nameOrId,
           context.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
       for (var range : index.ranges()) {
-        peers
-            .ask(
-                range.peer(),
-                ArchiveCalls.DELETE_CHAIN,
-                new ArchiveCalls.DeleteChain(range.collection(), range.chain()))
-            .join();
+        var request = new ArchiveCalls.DeleteChain(range.collection(), range.chain());
+        peers.await(range.peer(), ArchiveCalls.DELETE_CHAIN, request);
       }
       return true;
     });
@@ -191,19 +186,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     return true;
   }
 
-  @Override
-  public boolean needs(UUID collection, String backup) {
-    return context.repository().list(collection).bases().contains(backup);
-  }
-
-  @Override
-  public VerifiedContent verify(UUID collection, String backup) {
-    return verifier.verify(collection, backup);
-  }
-
-  @Override
-  public void inspectBases() {
-    verifier.inspectBases();
+  /** Returns the part of the archives that backups need. */
+  public BackupService.Archives verifier() {
+    return verifier;
   }
 
   private boolean flushHere(UUID collection, long untilMillis) {

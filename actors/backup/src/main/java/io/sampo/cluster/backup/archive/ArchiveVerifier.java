@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
@@ -14,10 +15,17 @@ import org.slf4j.LoggerFactory;
  * Verifies archives on request, and has any damage that a verification or restore finds recorded in
  * the chain. Methods block.
  */
-record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLister lister) {
+record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLister lister)
+    implements BackupService.Archives {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
 
-  VerifiedContent verify(UUID collection, String backup) {
+  @Override
+  public boolean needs(UUID collection, String backup) {
+    return context.repository().list(collection).bases().contains(backup);
+  }
+
+  @Override
+  public VerifiedContent verify(UUID collection, String backup) {
     var active = lister.archiving(false);
     for (var chain : context.repository().chainsOf(collection)) {
       for (var base : chain.bases()) {
@@ -57,9 +65,10 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
     }
   }
 
-  void inspectBases() {
+  @Override
+  public void inspectBases() {
     try {
-      context.backups().forgetDamage();
+      context.bases().invalidate();
       context.repository().chains(Set.of()).stream()
           .filter(new ChainInspector(context)::hasOutdatedBase)
           .map(Chain::collection)
@@ -82,7 +91,7 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
       return;
     }
     try {
-      context.backups().forgetDamage();
+      context.bases().invalidate();
       context.repository().chainsOf(collection).stream()
           .filter(chain -> chain.end() != null || !archiver.equals(Optional.of(chain.peer())))
           .forEach(new ChainInspector(context)::inspect);

@@ -76,7 +76,7 @@ final class ArchiveWatch {
     if (isSuspected) {
       isSuspected = false;
       period = -1;
-      context.backups().forgetDamage();
+      context.bases().invalidate();
     }
     if (now != period || (current.isPresent() && !current.equals(inspected))) {
       var inspector = new ChainInspector(context);

@@ -277,15 +277,9 @@ final class Archivers {
     boolean hasMore = false;
     for (var chain : context.repository().chainsOf(collection)) {
       if (chain.peer().equals(context.self())) {
-        var isShared =
-            context
-                .peers()
-                .ask(
-                    archiver,
-                    ArchiveCalls.HAS_CHAIN,
-                    new ArchiveCalls.HasChain(collection, chain.id()))
-                .handle((has, _) -> Optional.ofNullable(has))
-                .join();
+        var request = new ArchiveCalls.HasChain(collection, chain.id());
+        var response = context.peers().ask(archiver, ArchiveCalls.HAS_CHAIN, request);
+        var isShared = response.handle((has, _) -> Optional.ofNullable(has)).join();
         hasMore |= !isShared.orElse(false);
         if (!isShared.orElse(true) && !context.isBeingRestored(collection)) {
           new ChainExpirer(context).retire(chain, "a peer with another store took over");

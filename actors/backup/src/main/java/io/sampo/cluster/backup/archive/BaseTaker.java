@@ -2,7 +2,13 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardId;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +60,7 @@ final class BaseTaker {
         // A chain without a base is trimmed by age, so the chunks after an old checkpoint may be
         // gone.
         .filter(checkpoint -> checkpoint.chunk() >= stored.firstChunk())
-        .filter(checkpoint -> BaseCheck.isSettled(checkpoint.entry()))
+        .filter(checkpoint -> isSettled(checkpoint.entry()))
         .filter(checkpoint ->
             ArchivePolicy.lacksBase(stored)
                 ? isBeyondHole(stored, checkpoint)
@@ -110,7 +116,7 @@ final class BaseTaker {
    */
   boolean take() {
     var checkpoint = chain.writer().checkpoint().orElseThrow();
-    if (!BaseCheck.isSettled(checkpoint.entry())
+    if (!isSettled(checkpoint.entry())
         // Without the claim, a successor may have continued the chain from a chunk before the
         // checkpoint.
         || context.confirmClaim(chain.stored().collection()).isEmpty()) {
@@ -125,7 +131,7 @@ final class BaseTaker {
             .backups()
             .createBase(
                 checkpoint.entry(),
-                new BaseCheck(context.catalog(), checkpoint)::require,
+                pinned -> requireCovering(checkpoint, pinned),
                 context.repository()::requireRoom);
     var origin = Objects.requireNonNull(backup.origin());
     // Use the backup's own date, unless it is outside the time that this method has measured, which
@@ -150,6 +156,41 @@ final class BaseTaker {
             checkpoint.cursor().index());
     list(new Unlisted(base, checkpoint.bytes()));
     return true;
+  }
+
+  /**
+   * Returns true unless points are moving or being restored. A backup would then have a moving
+   * point in two shards, or miss it in a shard key that backups leave out.
+   */
+  static boolean isSettled(CollectionEntry entry) {
+    return !entry.movesPoints() && RestoreRules.unfinished(entry).isEmpty();
+  }
+
+  /**
+   * Throws unless the replicas that a backup has pinned cover the checkpoint, and the shards have
+   * not changed since.
+   *
+   * @param pinned the version vectors of those replicas, by shard id
+   */
+  private void requireCovering(
+      ChainWriter.Checkpoint checkpoint, Map<Integer, VersionVector> pinned) {
+    var before = checkpoint.entry();
+    var now = context.catalog().state().collection(before.uuid()).orElse(before);
+    if (!isSettled(now)
+        || !now.hasSameReshardingState(before)
+        || !Objects.equals(now.restore(), before.restore())) {
+      throw RejectedException.shardUnavailable("the shards changed meanwhile");
+    }
+    pinned.forEach((id, versionVector) -> {
+      var shard = new ShardId(id);
+      long incarnation = now.epochsOf(shard).incarnation();
+      var log = new ShardLog(shard, incarnation, now.keyOf(shard).orElse(null));
+      var archived = checkpoint.cursor().positions().getOrDefault(log, VersionVector.NONE);
+      if (incarnation != before.epochsOf(shard).incarnation() || !versionVector.covers(archived)) {
+        throw RejectedException.shardUnavailable(
+            "the replica of shard " + shard + " lacks archived writes");
+      }
+    });
   }
 
   /**

@@ -110,7 +110,7 @@ record ChainExpirer(ArchiveContext context) {
     } else if (isExpired(chain)) {
       remove(chain);
     } else if (wouldKeepDamagedBase(stored)) {
-      context.backups().forgetDamage();
+      context.bases().invalidate();
       new ChainInspector(context).inspect(stored);
     } else {
       var trimmed = ArchivePolicy.trim(chain, context.clock());
@@ -179,7 +179,7 @@ record ChainExpirer(ArchiveContext context) {
    * ones that a copy of this cluster may be about to list.
    */
   private void removeUnusedBases(Chain before) {
-    var all = context.backups().basesOf(before.collection());
+    var all = context.bases().basesOf(before.collection());
     var listing = context.repository().list(before.collection());
     boolean isShared =
         listing.chains().stream()

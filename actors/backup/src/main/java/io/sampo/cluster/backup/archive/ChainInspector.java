@@ -1,10 +1,13 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.BaseDamage;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the missing and damaged files of chains, and records them in the descriptors. Methods
@@ -21,12 +24,7 @@ record ChainInspector(ArchiveContext context) {
    * @param last the last chunk that is known to have been stored
    */
   List<Chain.Base> examine(Chain chain, Optional<ChunkName> last) {
-    long period = ArchivePolicy.period(context.nowMillis());
-    var bases =
-        chain.bases().stream()
-            .map(base ->
-                base.with(context.backups().damageOf(base.backup(), period).orElse(null), null))
-            .toList();
+    var bases = chain.bases().stream().map(base -> base.with(damageOf(base), null)).toList();
     var holes = context.chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
     return bases.stream()
         .map(base -> base.damage() == null ? base.with(null, holes.apply(base).orElse(null)) : base)
@@ -47,13 +45,12 @@ record ChainInspector(ArchiveContext context) {
 
   /** Returns true if a base has been damaged or repaired since the chain's last inspection. */
   boolean hasOutdatedBase(Chain chain) {
+    return chain.bases().stream().anyMatch(base -> !Objects.equals(base.damage(), damageOf(base)));
+  }
+
+  private @Nullable BaseDamage damageOf(Chain.Base base) {
     long period = ArchivePolicy.period(context.nowMillis());
-    return chain.bases().stream()
-        .anyMatch(base ->
-            !context
-                .backups()
-                .damageOf(base.backup(), period)
-                .equals(Optional.ofNullable(base.damage())));
+    return context.bases().damageOf(base.backup(), period).orElse(null);
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -82,7 +83,7 @@ final class VacuumRunner {
   }
 
   private boolean mayVacuum(CollectionEntry entry) {
-    return entry.config().optimizers().hasThreads() && BaseCheck.isSettled(entry);
+    return entry.config().optimizers().hasThreads() && BaseTaker.isSettled(entry);
   }
 
   private List<ShardId> shardsToVacuum(Chain.Base base) {
@@ -124,27 +125,19 @@ final class VacuumRunner {
 
   /** Vacuums one replica, and returns the error if that fails. */
   private Optional<String> vacuum(Replica replica, Set<Replica> done) {
-    return context
-        .peers()
-        .ask(
-            replica.peer(),
-            ArchiveCalls.VACUUM,
-            new ArchiveCalls.Vacuum(collection, replica.shard()))
-        .handle((isHosted, failure) -> {
-          if (failure == null && isHosted) {
-            done.add(replica);
-            return Optional.<String>empty();
-          }
-          return Optional.of(
-              "peer %s cannot vacuum the deleted data of shard %s: %s"
-                  .formatted(
-                      replica.peer(),
-                      replica.shard(),
-                      failure == null
-                          ? "it has no such replica"
-                          : Futures.cause(failure).getMessage()));
-        })
-        .join();
+    var request = new ArchiveCalls.Vacuum(collection, replica.shard());
+    var reason = "it has no such replica";
+    try {
+      if (context.peers().await(replica.peer(), ArchiveCalls.VACUUM, request)) {
+        done.add(replica);
+        return Optional.empty();
+      }
+    } catch (CompletionException e) {
+      reason = Futures.cause(e).getMessage();
+    }
+    return Optional.of(
+        "peer %s cannot vacuum the deleted data of shard %s: %s"
+            .formatted(replica.peer(), replica.shard(), reason));
   }
 
   /**

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * which objects the backups have verified. Descriptors do not change, so it reads each one once.
  * All collections share one listing of the data files. Thread-safe; methods block.
  */
-final class BaseIndex {
+public final class BaseIndex {
   private final BackupRepository repository;
 
   /** The descriptors of the last listing. */
@@ -42,7 +42,7 @@ final class BaseIndex {
   }
 
   /** Returns the names of a collection's valid bases, with the times of their files. */
-  synchronized Map<String, Instant> basesOf(UUID collection) {
+  public synchronized Map<String, Instant> basesOf(UUID collection) {
     list(Set.of());
     return entries.entrySet().stream()
         .filter(entry -> collection.equals(entry.getValue().archive()))
@@ -50,8 +50,11 @@ final class BaseIndex {
         .collect(Collectors.toMap(BackupRepository::nameOf, StoredFile::written));
   }
 
-  /** Returns the damage that a base had at the first call for this period. */
-  synchronized Optional<BaseDamage> damageOf(String base, long period) {
+  /**
+   * Returns why a base cannot be restored. The store is examined once for all calls with the same
+   * {@code period}, unless {@link #invalidate} is called.
+   */
+  public synchronized Optional<BaseDamage> damageOf(String base, long period) {
     if (inventory == null || inventory.period() != period) {
       inventory = new Inventory(period, examine());
     }
@@ -81,7 +84,7 @@ final class BaseIndex {
   }
 
   /** Makes the next {@link #damageOf} examine the store. */
-  synchronized void invalidate() {
+  public synchronized void invalidate() {
     inventory = null;
   }
 

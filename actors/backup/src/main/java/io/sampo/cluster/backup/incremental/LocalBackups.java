@@ -18,7 +18,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +165,7 @@ public final class LocalBackups {
 
   /** Waits for the running backups. Later ones are rejected while this peer is retired. */
   public void setRetired(boolean retired) {
-    Futures.join(exclusively(() -> isRetired = retired));
+    PeerTasks.await(exclusively(() -> isRetired = retired));
   }
 
   /**
@@ -177,7 +176,7 @@ public final class LocalBackups {
    */
   public StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
-    return Futures.join(exclusively(() -> creator.createBase(entry, check, room)));
+    return PeerTasks.await(exclusively(() -> creator.createBase(entry, check, room)));
   }
 
   /**
@@ -200,18 +199,16 @@ public final class LocalBackups {
     sweeper.delete(backup);
   }
 
-  /**
-   * Returns when a collection's archive stored each of its backups in this peer's store. Blocks.
-   */
-  public Map<String, Instant> basesOf(UUID collection) {
-    return bases.basesOf(collection);
+  /** Returns the index of the bases in this peer's store. */
+  public BaseIndex bases() {
+    return bases;
   }
 
   /** Deletes bases from this peer's store, unless a restore still needs them. Blocks. */
   public void deleteBases(Set<String> backups) {
     if (!backups.isEmpty()) {
       expiredBases.addAll(backups);
-      Futures.join(runExclusively(this::deleteExpiredBases));
+      PeerTasks.await(runExclusively(this::deleteExpiredBases));
     }
   }
 
@@ -224,22 +221,9 @@ public final class LocalBackups {
     }
   }
 
-  /**
-   * Returns why a base in this peer's store cannot be restored. The store is examined once for all
-   * calls with the same {@code period}, unless {@link #forgetDamage} is called. Blocks.
-   */
-  public Optional<BaseDamage> damageOf(String base, long period) {
-    return bases.damageOf(base, period);
-  }
-
   /** Checks the content of a base in this peer's store, and marks its damaged files. Blocks. */
   public boolean isIntact(String base) {
     return verifier.findDamaged(List.of(base), null).isEmpty();
-  }
-
-  /** Makes the next {@link #damageOf} examine the store. Blocks. */
-  public void forgetDamage() {
-    bases.invalidate();
   }
 
   /** Returns the definition of the collection in a base, unless that cannot be read. Blocks. */

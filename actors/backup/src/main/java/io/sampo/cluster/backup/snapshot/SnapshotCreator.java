@@ -5,7 +5,8 @@ import io.sampo.cluster.api.backup.SnapshotEntry.OmittedShard;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner.PinnedShard;
 import io.sampo.cluster.backup.snapshot.ShardCapture.Capture;
-import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Kind;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.handle.FrozenReplica;
@@ -22,7 +23,6 @@ import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +41,7 @@ import org.slf4j.LoggerFactory;
  * ShardRedactor} replace those with deleted data, and copies them into an archive or links them
  * into a folder. Every file is verified on the way. Methods block.
  */
-public record SnapshotCreator(
-    ShardCapture captures, TemporaryFiles temporary, MemoryBudget memory, InstantSource clock) {
+public record SnapshotCreator(BackupContext context, ShardCapture captures) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCreator.class);
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -117,7 +116,7 @@ public record SnapshotCreator(
 
   private Optional<SnapshotWriter.WrittenSnapshot> writePartial(
       Capture capture, ShardManifest known, Path file) {
-    var header = header(SnapshotHeader.Kind.PARTIAL, capture, Map.of());
+    var header = header(Kind.PARTIAL, capture);
     var written = new ArrayList<SnapshotWriter.WrittenSnapshot>();
     forEachShard(
         capture,
@@ -178,7 +177,7 @@ public record SnapshotCreator(
     var shards = capture.shards().iterator();
     for (int place = 0; place < header.collections().size(); place++) {
       for (var id : capture.parts().get(place).shards()) {
-        var scratch = temporary.next();
+        var scratch = context.temporary().next();
         try {
           sink.accept(
               SnapshotHeader.folder(place, id.value()) + "/",
@@ -195,18 +194,12 @@ public record SnapshotCreator(
     var pinned = shard.files().local(scratch.resolve("downloaded"));
     var copies = new FrozenReplica(shard.id(), Optional.empty(), scratch.resolve("redacted"));
     var manifest = shard.manifest();
-    var redactor =
-        new ShardRedactor(
-            pinned.folder(),
-            manifest,
-            content
-                .config()
-                .settings()
-                .expiry()
-                .map(rule -> ExpiryCutoff.of(rule, clock.instant())),
-            Optional.of(content.ownedBy(shard.shard().value()))
-                .filter(_ -> content.foreignPoints()));
-    try (var heap = memory.open(MemoryBudget.Use.BUILD)) {
+    var now = context.members().bounded(context.clock().instant());
+    var cutoff = content.config().settings().expiry().map(rule -> ExpiryCutoff.of(rule, now));
+    var owned =
+        Optional.of(content.ownedBy(shard.shard().value())).filter(_ -> content.foreignPoints());
+    var redactor = new ShardRedactor(pinned.folder(), manifest, cutoff, owned);
+    try (var heap = context.memory().open(MemoryBudget.Use.BUILD)) {
       return new Redacted(redactor.redact(known, copies.folder(), heap), pinned, copies);
     } catch (RuntimeException | InternalError e) {
       pinned.files().forEach(pinned::verify); // reports the damage, if that is the cause
@@ -216,16 +209,14 @@ public record SnapshotCreator(
 
   private static SnapshotHeader header(SnapshotScope scope, Capture capture) {
     return switch (scope) {
-      case SnapshotScope.OfCollection _ ->
-          header(SnapshotHeader.Kind.COLLECTION, capture, Map.of());
-      case SnapshotScope.OfShard _ -> header(SnapshotHeader.Kind.SHARD, capture, Map.of());
-      case SnapshotScope.OfNode _ ->
-          header(SnapshotHeader.Kind.NODE, capture, capture.state().aliases());
+      case SnapshotScope.OfCollection _ -> header(Kind.COLLECTION, capture);
+      case SnapshotScope.OfShard _ -> header(Kind.SHARD, capture);
+      case SnapshotScope.OfNode _ -> header(Kind.NODE, capture);
     };
   }
 
-  private static SnapshotHeader header(
-      SnapshotHeader.Kind kind, Capture capture, Map<String, String> aliases) {
+  private static SnapshotHeader header(Kind kind, Capture capture) {
+    Map<String, String> aliases = kind == Kind.NODE ? capture.state().aliases() : Map.of();
     var contents = capture.parts().stream().map(part -> part.content(capture.state())).toList();
     return new SnapshotHeader(SnapshotHeader.formatOf(contents), kind, contents, aliases);
   }
