@@ -56,12 +56,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +95,7 @@ final class SnapshotService implements SnapshotsApi {
   private final ArchivesApi archives;
 
   /** Names reserved for snapshots that are being added to the store. */
-  private final Set<String> claimed = new HashSet<>();
+  private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
   SnapshotService(
       BackupContext context,
@@ -453,30 +453,24 @@ final class SnapshotService implements SnapshotsApi {
     return context.state().resolve(nameOrAlias).map(CollectionEntry::name).orElse(nameOrAlias);
   }
 
+  /**
+   * Adds a snapshot under a unique name. If the name is taken, the timestamp in it is advanced one
+   * second at a time.
+   */
   private SnapshotEntry named(
       SnapshotDirectory shelf, SnapshotScope scope, Function<String, SnapshotEntry> add) {
-    var name = claim(shelf, scope);
-    try {
-      return add.apply(name);
-    } finally {
-      release(name);
+    for (var time = now(); ; time = time.plusSeconds(1)) {
+      var name = names.name(scope, time);
+      if (claimed.add(name)) {
+        try {
+          if (!shelf.isTaken(name)) {
+            return add.apply(name);
+          }
+        } finally {
+          claimed.remove(name);
+        }
+      }
     }
-  }
-
-  /**
-   * Reserves a unique name for a new snapshot. If the name is taken, the timestamp in it is
-   * advanced one second at a time.
-   */
-  private synchronized String claim(SnapshotDirectory shelf, SnapshotScope scope) {
-    var time = now();
-    while (shelf.isTaken(names.name(scope, time)) || !claimed.add(names.name(scope, time))) {
-      time = time.plusSeconds(1);
-    }
-    return names.name(scope, time);
-  }
-
-  private synchronized void release(String name) {
-    claimed.remove(name);
   }
 
   private LocalDateTime now() {

@@ -176,23 +176,20 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
 
   /**
    * Makes the next backup store the file again instead of depending on the damaged copy. Given the
-   * name of a backup, it makes an archive replace that base.
+   * name of a backup, it makes an archive replace that base. Only warns of a failure, because
+   * restores work with credentials that cannot write.
    */
   void markDamaged(String key) {
-    writeMarker(DAMAGED + "/" + key);
-  }
-
-  void unmarkDamaged(String key) {
-    removeMarker(DAMAGED + "/" + key);
-  }
-
-  /** Only warns of a failure, because restores work with credentials that cannot write. */
-  private void writeMarker(String name) {
+    var name = DAMAGED + "/" + key;
     try {
       store.write(name, new byte[0]);
     } catch (StorageException | RejectedException e) {
       LOG.warn("Cannot write {}: {}", name, e.getMessage());
     }
+  }
+
+  void unmarkDamaged(String key) {
+    removeMarker(DAMAGED + "/" + key);
   }
 
   /** Only warns of a failure, because backups work with credentials that cannot delete. */

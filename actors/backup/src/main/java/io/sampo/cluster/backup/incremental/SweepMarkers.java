@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.Scheduler;
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The files in {@code sweeps/}. Each lists the keys of the data files that a sweep may be deleting,
@@ -40,9 +40,7 @@ record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
   }
 
   private static String withChecksum(String lines) {
-    var crc = new CRC32C();
-    crc.update(lines.getBytes(StandardCharsets.UTF_8));
-    return Long.toHexString(crc.getValue()) + "\n" + lines;
+    return Integer.toHexString(Crc32c.of(lines.getBytes(StandardCharsets.UTF_8))) + "\n" + lines;
   }
 
   /**

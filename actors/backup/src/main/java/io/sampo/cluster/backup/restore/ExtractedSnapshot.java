@@ -1,10 +1,7 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
-import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.storage.snapshot.SnapshotReader;
 import java.io.InputStream;
@@ -25,15 +22,8 @@ public record ExtractedSnapshot(List<Entry> collections, Optional<Map<String, St
    * A collection of the snapshot.
    *
    * @param shards the folder of each shard that the snapshot contains
-   * @param complete true if those are all shards of the collection
    */
-  public record Entry(
-      String name,
-      CollectionConfig config,
-      Map<String, FieldSchema> indexes,
-      List<ShardKeyEntry> keys,
-      Map<Integer, Path> shards,
-      boolean complete) {}
+  public record Entry(SnapshotHeader.Content content, Map<Integer, Path> shards) {}
 
   /** Extracts an archive into a folder that does not exist yet. Blocks. */
   public static ExtractedSnapshot extract(InputStream archive, Path folder)
@@ -57,14 +47,7 @@ public record ExtractedSnapshot(List<Entry> collections, Optional<Map<String, St
       content
           .shards()
           .forEach(id -> shards.put(id, folder.resolve(SnapshotHeader.folder(position, id))));
-      entries.add(
-          new Entry(
-              content.name(),
-              content.config(),
-              content.indexes(),
-              content.keys(),
-              shards,
-              shards.size() == content.shardCount()));
+      entries.add(new Entry(content, shards));
     }
     return new ExtractedSnapshot(
         entries,

@@ -111,7 +111,7 @@ final class QdrantShardKeyRestorer {
     try {
       return points.contains(id);
     } catch (BadSnapshotException e) {
-      throw SnapshotExtractor.broken(e);
+      throw StagedSnapshots.broken(e);
     }
   }
 }

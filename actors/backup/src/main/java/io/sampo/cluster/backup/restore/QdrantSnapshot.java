@@ -42,7 +42,7 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
       Path archive, @Nullable String checksum, Path folder, MemoryBudget budget)
       throws BadSnapshotException {
     try (var in = Sha256.hashing(ImmutableFileOperations.read(archive))) {
-      SnapshotExtractor.compareChecksum(in, checksum);
+      StagedSnapshots.compareChecksum(in, checksum);
     } catch (IOException e) {
       throw StorageException.of(archive, e);
     }

@@ -22,7 +22,7 @@ record QdrantSnapshotSource(RestoreSource.Outline outline, QdrantSnapshot snapsh
               points,
               target.entry().name());
         } catch (BadSnapshotException e) {
-          throw SnapshotExtractor.broken(e);
+          throw StagedSnapshots.broken(e);
         }
       }
     }

@@ -191,14 +191,12 @@ public record RestorePlan(String collection, Content content, int place, List<In
         .filter(name -> {
           var one = own.get(name);
           var other = restored.get(name);
-          return (one == null || other == null) ? !isOwn : !isSame(one, other);
+          return (one == null || other == null)
+              ? !isOwn
+              : !withDatatype(one).equals(withDatatype(other));
         })
         .map(name -> name.isEmpty() ? "the unnamed one" : "`" + name + "`")
         .toList();
-  }
-
-  private static boolean isSame(VectorShape one, VectorShape other) {
-    return withDatatype(one).equals(withDatatype(other));
   }
 
   private static VectorShape withDatatype(VectorShape shape) {

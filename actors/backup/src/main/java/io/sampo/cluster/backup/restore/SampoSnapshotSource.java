@@ -41,7 +41,7 @@ record SampoSnapshotSource(
       try (var reserved = context.memory().open(MemoryBudget.Use.REQUEST)) {
         new ExtractedShardsDirectory(root, reserved).validate(plan, shard);
       } catch (BadSnapshotException e) {
-        throw SnapshotExtractor.broken(e);
+        throw StagedSnapshots.broken(e);
       }
     }
     return root.resolve(SnapshotHeader.folder(plan.place(), shard));

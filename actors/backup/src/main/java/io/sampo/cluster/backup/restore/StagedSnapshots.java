@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.JsonChecksum;
@@ -12,6 +13,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -19,8 +21,12 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import io.sampo.storage.snapshot.SnapshotReader;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,7 +71,8 @@ public final class StagedSnapshots {
   }
 
   /**
-   * Extracts and validates a snapshot of Sampo. Changes no collection.
+   * Extracts a snapshot of Sampo, and validates its header, its compatibility with existing
+   * collections, all checksums and every shard. Changes no collection.
    *
    * @param own pins the local replica's files, to complete a partial snapshot
    */
@@ -75,14 +82,62 @@ public final class StagedSnapshots {
       RestoreOptions options,
       Supplier<PinnedReplicaFiles> own) {
     return stage((id, folder) -> {
+      var in = Sha256.hashing(archive);
+      in.on(options.checksum() != null);
       try (var reserved = context.memory().open(MemoryBudget.Use.REQUEST)) {
-        var header =
-            new SnapshotExtractor(context.catalog())
-                .extract(scope, archive, folder, options, own, reserved);
+        var reader = new SnapshotReader(in, reserved);
+        var json = JsonMemoryEstimator.reserved(reader.first(SnapshotHeader.NAME), reserved);
+        var header = SnapshotHeader.read(json);
+        var plans = fits(scope, header, options, in);
+        reader.extract(folder);
+        compareChecksum(in, options.checksum());
+        var extracted = new ExtractedShardsDirectory(folder, reserved);
+        if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
+          extracted.complete(plans.getFirst(), own);
+        }
+        extracted.validate(plans);
         var contents = store(id, scope, header, options, null);
         return new SampoSnapshotSource(context, contents.outline(id), folder, true);
+      } catch (BadSnapshotException e) {
+        compareChecksum(in, options.checksum());
+        throw e;
       }
     });
+  }
+
+  /**
+   * Plans the restore, and rejects a snapshot that is incompatible with its target. If the checksum
+   * is also wrong, the checksum error is reported instead.
+   */
+  private List<RestorePlan> fits(
+      SnapshotScope scope, SnapshotHeader header, RestoreOptions options, DigestInputStream archive)
+      throws BadSnapshotException {
+    try {
+      return RestorePlan.check(scope, header, context.state(), options.overwrites());
+    } catch (RejectedException e) {
+      compareChecksum(archive, options.checksum());
+      throw e;
+    }
+  }
+
+  static RejectedException broken(BadSnapshotException cause) {
+    return RejectedException.badInput("This file cannot be restored: " + cause.getMessage());
+  }
+
+  /** Reads the rest of the archive and verifies its checksum, if one is expected. */
+  static void compareChecksum(DigestInputStream archive, @Nullable String expected) {
+    if (expected == null) {
+      return;
+    }
+    try {
+      var actual = Sha256.rest(archive);
+      if (!actual.equalsIgnoreCase(expected)) {
+        throw RejectedException.badInput(
+            "Snapshot checksum mismatch: expected " + expected + ", got " + actual);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
@@ -121,7 +176,7 @@ public final class StagedSnapshots {
       return staging.run(id, files.of(id));
     } catch (BadSnapshotException e) {
       delete(id);
-      throw SnapshotExtractor.broken(e);
+      throw broken(e);
     } catch (RuntimeException e) {
       delete(id);
       throw e;
@@ -197,7 +252,7 @@ public final class StagedSnapshots {
               contents.outline(id),
               QdrantSnapshot.open(Path.of(archive), null, folder, context.memory()));
     } catch (BadSnapshotException e) {
-      throw SnapshotExtractor.broken(e);
+      throw broken(e);
     }
   }
 

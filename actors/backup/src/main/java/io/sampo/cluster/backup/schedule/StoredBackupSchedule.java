@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.ClusterClock;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -95,11 +94,7 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
   }
 
   static CatalogCommand set(String key, @Nullable Record value) {
-    return new CatalogCommand.SetKey(
-        key,
-        value == null
-            ? null
-            : new String(CatalogCodec.write(value, value.getClass()), StandardCharsets.UTF_8));
+    return new CatalogCommand.SetKey(key, value == null ? null : CatalogCodec.text(value));
   }
 
   public BackupSchedule schedule() {

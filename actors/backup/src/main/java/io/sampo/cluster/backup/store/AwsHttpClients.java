@@ -13,23 +13,18 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /** Adapts an {@link HttpConnector} to the AWS SDK. */
 final class AwsHttpClients {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private AwsHttpClients() {}
 
   /** {@code timeout} is how long a server may neither read nor send. */
   static SdkHttpClient create(HttpConnector connector, Duration timeout) {
-    return new WatchedClient(createUnwatched(connector, timeout), timeout);
+    return new WatchedClient(createUnwatched(new BucketHttp(connector, timeout)), timeout);
   }
 
-  private static SdkHttpClient createUnwatched(HttpConnector connector, Duration readTimeout) {
+  private static SdkHttpClient createUnwatched(BucketHttp http) {
     return UrlConnectionHttpClient.create(url -> {
       try {
-        var connection = connector.open(url);
-        LayeredSocketFactory.install(connection);
-        connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
-        connection.setReadTimeout(Math.toIntExact(readTimeout.toMillis()));
-        return connection;
+        return http.open(url);
       } catch (IOException e) {
         // With this cause, the SDK would retry a wrong setting for minutes.
         throw SdkClientException.create(e.getMessage());

@@ -8,7 +8,6 @@ import com.azure.core.http.HttpResponse;
 import com.azure.core.util.BinaryData;
 import com.azure.core.util.Context;
 import com.azure.core.util.CoreUtils;
-import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,10 +29,6 @@ final class AzureHttpClient implements HttpClient {
   private static final int MAX_BUFFERED_BYTES = 64 << 20;
 
   private final BucketHttp.Sender http;
-
-  AzureHttpClient(HttpConnector connector) {
-    this(new BucketHttp(connector)::send);
-  }
 
   AzureHttpClient(BucketHttp.Sender http) {
     this.http = http;

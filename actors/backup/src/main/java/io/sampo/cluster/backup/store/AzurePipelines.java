@@ -43,7 +43,7 @@ final class AzurePipelines {
       AzureBucketSettings settings, HttpConnector connector, HttpConnector metadata) {
     var endpoint = settings.endpoint().toString().replaceFirst("/+$", "");
     return new HttpPipelineBuilder()
-        .httpClient(new AzureHttpClient(connector))
+        .httpClient(new AzureHttpClient(new BucketHttp(connector)::send))
         .policies(
             before(request -> request.setUrl(endpoint + request.getUrl().getFile())),
             before(AzurePipelines::completeHeaders),

@@ -25,7 +25,7 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
   static final HttpConnector METADATA = HttpConnector.DEFAULT;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+  static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   /** A smaller body is buffered: after a streamed one, the JDK discards the text of status 401. */
   private static final int MIN_STREAMED_BYTES = 64 << 10;
@@ -85,7 +85,12 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
   private Response exchange(
       String method, URI url, List<Map.Entry<String, String>> headers, @Nullable Body body)
       throws IOException {
-    var connection = open(url);
+    HttpURLConnection connection;
+    try {
+      connection = open(url);
+    } catch (IOException e) {
+      throw BucketException.ofSettings(String.valueOf(e.getMessage()));
+    }
     try {
       connection.setRequestMethod(method);
       connection.setRequestProperty("User-Agent", "sampo");
@@ -108,17 +113,14 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
     }
   }
 
-  private HttpURLConnection open(URI url) throws BucketException {
-    try {
-      var connection = connector.open(url);
-      LayeredSocketFactory.install(connection);
-      connection.setInstanceFollowRedirects(false);
-      connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
-      connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
-      return connection;
-    } catch (IOException e) {
-      throw BucketException.ofSettings(String.valueOf(e.getMessage()));
-    }
+  /** Prepares a connection. It fails only because of the settings. */
+  HttpURLConnection open(URI url) throws IOException {
+    var connection = connector.open(url);
+    LayeredSocketFactory.install(connection);
+    connection.setInstanceFollowRedirects(false);
+    connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
+    connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
+    return connection;
   }
 
   private static void write(Body body, HttpURLConnection connection) throws IOException {

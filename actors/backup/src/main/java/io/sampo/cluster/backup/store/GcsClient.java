@@ -43,7 +43,7 @@ final class GcsClient implements BucketClient {
     var authorizer = GcsAuthorizer.of(settings.credentials(), connector, metadata);
     storage =
         new Storage.Builder(
-                new GcsHttpTransport(connector),
+                new GcsHttpTransport(new BucketHttp(connector)::send),
                 GsonFactory.getDefaultInstance(),
                 request -> {
                   request.setNumberOfRetries(0).setFollowRedirects(false).setLoggingEnabled(false);

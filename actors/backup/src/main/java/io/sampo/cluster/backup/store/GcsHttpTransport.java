@@ -3,7 +3,6 @@ package io.sampo.cluster.backup.store;
 import com.google.api.client.http.HttpTransport;
 import com.google.api.client.http.LowLevelHttpRequest;
 import com.google.api.client.http.LowLevelHttpResponse;
-import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Adapts {@link BucketHttp} to Google's libraries. */
 final class GcsHttpTransport extends HttpTransport {
   private final BucketHttp.Sender http;
-
-  GcsHttpTransport(HttpConnector connector) {
-    this(new BucketHttp(connector)::send);
-  }
 
   GcsHttpTransport(BucketHttp.Sender http) {
     this.http = http;

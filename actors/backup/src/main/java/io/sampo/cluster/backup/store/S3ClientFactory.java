@@ -29,7 +29,6 @@ final class S3ClientFactory {
   static final int MAX_ATTEMPTS = 13;
 
   private static final int MAX_BACKOFF_FACTOR = 120;
-  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private S3ClientFactory() {}
 
@@ -46,7 +45,7 @@ final class S3ClientFactory {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
-            .httpClient(AwsHttpClients.create(connector, IDLE_TIMEOUT));
+            .httpClient(AwsHttpClients.create(connector, BucketHttp.IDLE_TIMEOUT));
     settings
         .endpoint()
         .ifPresent(endpoint -> sendTo(endpoint, settings.endpointHasBucket(), client));

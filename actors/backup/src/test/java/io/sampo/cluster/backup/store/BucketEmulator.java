@@ -163,7 +163,7 @@ public final class BucketEmulator implements AutoCloseable {
         .containerName(BUCKET)
         .serviceVersion(BlobServiceVersion.V2023_11_03)
         .credential(new StorageSharedKeyCredential(ACCOUNT, KEY))
-        .httpClient(new AzureHttpClient(HttpConnector.DEFAULT))
+        .httpClient(new AzureHttpClient(new BucketHttp(HttpConnector.DEFAULT)::send))
         .buildClient();
   }
 

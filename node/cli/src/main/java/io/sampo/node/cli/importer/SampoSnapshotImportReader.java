@@ -56,14 +56,15 @@ final class SampoSnapshotImportReader {
   private static FileBackedCollection open(
       ExtractedSnapshot.Entry entry, Consumer<Runnable> onClose) {
     var keys = new LinkedHashMap<ShardKey, List<Integer>>();
-    entry.keys().forEach(key -> keys.put(key.key(), key.shards()));
+    var content = entry.content();
+    content.keys().forEach(key -> keys.put(key.key(), key.shards()));
     return new FileBackedCollection(
-        entry.name(),
-        json(entry.config()),
-        json(entry.indexes()),
+        content.name(),
+        json(content.config()),
+        json(content.indexes()),
         keys,
-        open(entry.shards(), entry.config(), onClose),
-        !entry.complete());
+        open(entry.shards(), content.config(), onClose),
+        entry.shards().size() != content.shardCount());
   }
 
   static TemporaryShardEngineFactory engines() {
