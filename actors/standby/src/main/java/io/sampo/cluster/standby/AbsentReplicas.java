@@ -39,7 +39,7 @@ record AbsentReplicas(Site site, UUID collection) {
     }
     var incarnations =
         new RestoreIncarnation(site.self(), site.catalog(), site.metadata(), site.routes());
-    shards.forEach(shard -> StandbyWaits.await(incarnations.begin(entry.replica(shard))));
+    shards.forEach(shard -> site.await(incarnations.begin(entry.replica(shard))));
     return shards;
   }
 

@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.standby.remote.Listing;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -19,12 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 record AliasMirror(CatalogState catalog, StandbyLink link, Listing listing) {
   List<CatalogCommand> commands() {
-    var commands = new ArrayList<CatalogCommand>();
-    for (var alias : aliases()) {
-      change(alias)
-          .ifPresent(action -> commands.add(new CatalogCommand.ChangeAliases(List.of(action))));
-    }
-    return commands;
+    return aliases().stream()
+        .flatMap(alias -> change(alias).stream())
+        .<CatalogCommand>map(action -> new CatalogCommand.ChangeAliases(List.of(action)))
+        .toList();
   }
 
   /** Returns the differences that remain after the {@link #commands} are committed. */

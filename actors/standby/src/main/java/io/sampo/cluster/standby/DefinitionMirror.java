@@ -102,7 +102,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     for (var key : source.keys()) {
       var entry = site.entry(collection);
       if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
-        StandbyWaits.await(
+        site.await(
             site.collections()
                 .createShardKey(
                     entry.name(),

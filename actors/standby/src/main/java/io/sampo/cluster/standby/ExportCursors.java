@@ -65,7 +65,7 @@ record ExportCursors(Site site) {
                 () -> CompletableFuture.runAsync(() -> markEach(waiting, marks), site.executor()))
             .limit(MAX_CONCURRENT_COLLECTIONS)
             .toArray(CompletableFuture<?>[]::new);
-    StandbyWaits.await(
+    site.await(
         site.scheduler()
             .within(MAX_PROMOTION_DELAY, CompletableFuture.allOf(workers))
             .exceptionally(_ -> null));

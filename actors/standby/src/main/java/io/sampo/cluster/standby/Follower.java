@@ -268,7 +268,7 @@ final class Follower implements Runnable {
         batch.finish();
       }
       case FollowerAction.Save(var checkpoint, _) -> save(checkpoint);
-      case FollowerAction.Pause(var time) -> StandbyWaits.pause(site.scheduler(), time);
+      case FollowerAction.Pause(var time) -> site.pause(time);
     }
     return new FollowerEvent.Done();
   }

@@ -76,7 +76,7 @@ final class LinkDriver implements ClaimedJob.Worker {
     this.site = site;
     this.remote = remote;
     this.term = term;
-    channel = new SourceChannel(remote, site.scheduler());
+    channel = new SourceChannel(remote, site);
     contentMonitor = new ContentMonitor(site, remote, followers);
     pointMonitor = new PointMonitor(site, remote, followers, () -> stopped);
   }
@@ -120,10 +120,7 @@ final class LinkDriver implements ClaimedJob.Worker {
 
   private void awaitChange(StandbyLink link) {
     var interval = link.isSwitching() ? FENCED_LIST_INTERVAL : LIST_INTERVAL;
-    StandbyWaits.await(
-        site.catalog()
-            .await(state -> !StandbyKey.LINK.get(state).equals(Optional.of(link)), interval)
-            .exceptionally(_ -> null));
+    site.awaitLink(now -> !now.equals(Optional.of(link)), interval);
   }
 
   private void step(StandbyLink link) {

@@ -44,7 +44,7 @@ record PointCounts(String collection, long own, long source) {
             .collect(Collectors.toSet());
     var collections = site.collections();
     var info =
-        StandbyWaits.await(
+        site.await(
             entry.isKeyed()
                 ? collections.info(entry.name(), filled)
                 : collections.info(entry.name()));

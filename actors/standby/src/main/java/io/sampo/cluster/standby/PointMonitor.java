@@ -111,7 +111,7 @@ final class PointMonitor {
     long sinceNanos = nanos();
     var visits = CompletableFuture.runAsync(() -> catchUp(sinceNanos, hasTime), site.executor());
     while (!visits.isDone() && hasTime.getAsBoolean()) {
-      StandbyWaits.pause(site.scheduler(), POLL);
+      site.pause(POLL);
     }
   }
 

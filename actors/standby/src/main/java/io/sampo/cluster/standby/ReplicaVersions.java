@@ -31,7 +31,7 @@ record ReplicaVersions(Site site) {
    */
   ReplicaVersion of(ReplicaId id, PeerId peer) {
     var verifier = site.commitVerifier();
-    return StandbyWaits.await(
+    return site.await(
         peer.equals(site.self())
             ? verifier.version(
                 verifier
@@ -118,7 +118,7 @@ record ReplicaVersions(Site site) {
           throw RejectedException.shardUnavailable(
               "the replicas of shard %s of collection `%s` differ".formatted(shard, entry.name()));
         }
-        StandbyWaits.pause(site.scheduler(), POLL);
+        site.pause(POLL);
       }
     }
     return versions.stream().mapToLong(ReplicaVersion::latestHlt).max().orElse(0);

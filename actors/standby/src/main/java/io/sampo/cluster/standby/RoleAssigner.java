@@ -151,7 +151,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
         creation,
         StandbyKey.role(creation.uuid()).set(site.newRole(link, source.id(), State.FOLLOWING)),
         StandbyKey.checkpoint(creation.uuid()).set(Checkpoint.initial(site.clock().millis())));
-    StandbyWaits.await(
+    site.await(
         site.collections()
             .usable(source.name(), creation.uuid(), MetadataCommandClient.DEFAULT_TIMEOUT));
     LOG.info("Following collection {} of remote {}", source.name(), link.remote());

@@ -15,6 +15,7 @@ import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.CommitVerifier;
@@ -25,8 +26,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +113,7 @@ public record Site(
 
   /** Commits the commands as one change, unless the link differs from {@code expected}. */
   void commit(@Nullable StandbyLink expected, CatalogCommand... commands) {
-    StandbyWaits.await(
+    await(
         metadata.execute(
             new CatalogCommand.ChangeStandby(expected, null, 0, List.of(commands)), null));
   }
@@ -128,14 +132,39 @@ public record Site(
   /** Commits a follower's commands, in as few changes as their size allows. */
   void commitInTerm(UUID collection, long term, List<CatalogCommand> commands) {
     for (var part : CommandSizes.split(commands)) {
-      StandbyWaits.await(metadata.execute(inTerm(collection, term, part), null));
+      await(metadata.execute(inTerm(collection, term, part), null));
     }
+  }
+
+  /** Waits until the link, or its absence, meets a condition. Returns false after the limit. */
+  boolean awaitLink(Predicate<Optional<StandbyLink>> condition, Duration limit) {
+    var reached = catalog.await(state -> condition.test(StandbyKey.LINK.get(state)), limit);
+    return await(reached.handle((_, failure) -> failure == null));
   }
 
   /** Waits, for a limited time, until the live peers have this peer's metadata. */
   void awaitPropagation() {
-    StandbyWaits.await(
-        membership.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
+    await(membership.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
+  }
+
+  /** Sleeps, and fails if the thread is interrupted. */
+  void pause(Duration time) {
+    scheduler.waitFor(time);
+    if (Thread.currentThread().isInterrupted()) {
+      throw RejectedException.shardUnavailable("this peer is stopping");
+    }
+  }
+
+  /** Joins a stage, and fails only with a {@link RejectedException}. */
+  <T> T await(CompletionStage<T> stage) {
+    try {
+      return Futures.join(stage);
+    } catch (CompletionException e) {
+      var cause = Futures.cause(e);
+      throw cause instanceof RejectedException rejected
+          ? rejected
+          : RejectedException.shardUnavailable(cause.toString());
+    }
   }
 
   Duration elapsedSince(long startNanos) {

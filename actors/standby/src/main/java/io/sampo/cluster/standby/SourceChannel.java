@@ -3,7 +3,6 @@ package io.sampo.cluster.standby;
 import io.sampo.cluster.standby.core.FollowerAction;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
-import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
@@ -28,15 +27,15 @@ final class SourceChannel {
   private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(40);
 
   private final Remote remote;
-  private final Scheduler scheduler;
+  private final Site site;
   private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
   private final Semaphore copies = new Semaphore(MAX_COPIES, true);
   private volatile int followers;
   private volatile boolean draining;
   private volatile @Nullable UUID fence;
 
-  SourceChannel(Remote remote, Scheduler scheduler) {
-    this.scheduler = scheduler;
+  SourceChannel(Remote remote, Site site) {
+    this.site = site;
     this.remote = remote;
   }
 
@@ -74,7 +73,7 @@ final class SourceChannel {
             : IDLE_WAIT;
     var left = interval.minus(sinceLastRead);
     if (left.isPositive() && left.compareTo(interval) <= 0) {
-      StandbyWaits.pause(scheduler, left);
+      site.pause(left);
     }
     return holds ? IDLE_WAIT : Duration.ZERO;
   }

@@ -99,10 +99,6 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   private static final Map<String, Object> DEFAULT_CHANGES =
       Map.of("retain_sec", Duration.ofDays(1).toSeconds());
 
-  SourceServer(Site site, PrimaryFence fence) {
-    this(site, fence, new CatalogBarrier(site.catalog(), site.metadata()));
-  }
-
   Object respond(SourceRequest<?> request, Reservation memory) {
     // A peer without a majority still accepts writes, so it keeps serving reads of the feed, which
     // it marks as incomplete. It refuses all other requests, because its catalog and its replicas

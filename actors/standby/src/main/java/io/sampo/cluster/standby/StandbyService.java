@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceCodec;
@@ -71,7 +72,8 @@ public final class StandbyService implements StandbyApi {
   public StandbyService(Site site, Map<String, Remote> remotes) {
     this.site = site;
     this.remotes = new TreeMap<>(remotes);
-    server = new SourceServer(site, new PrimaryFence(site, this.remotes));
+    var barrier = new CatalogBarrier(site.catalog(), site.metadata());
+    server = new SourceServer(site, new PrimaryFence(site, this.remotes), barrier);
     runner = new LinkRunner(site, this::remote);
     site.peerClient().serve(STATUS, _ -> run(runner::status));
   }
@@ -105,8 +107,7 @@ public final class StandbyService implements StandbyApi {
     var leader = site.raftLeader().get().filter(site.peerClient()::canAsk);
     try {
       if (leader.isPresent()) {
-        return StandbyWaits.await(
-            site.peerClient().ask(leader.get(), STATUS, true, STATUS_TIMEOUT));
+        return site.await(site.peerClient().ask(leader.get(), STATUS, true, STATUS_TIMEOUT));
       }
     } catch (RejectedException e) {
       LOG.debug("The leader has not reported its followers: {}", e.getMessage());
@@ -202,18 +203,10 @@ public final class StandbyService implements StandbyApi {
       var id = site.ids().get();
       change(now ->
           List.of(StandbyKey.LINK.set(checkNotSwitching(requireLink(now)).withTakeover(id))));
-      StandbyWaits.await(
-          site.catalog()
-              .await(
-                  state ->
-                      StandbyKey.LINK
-                          .get(state)
-                          .filter(link -> id.equals(link.takeover()))
-                          .isEmpty(),
-                  SWITCHOVER_WAIT)
-              .exceptionally(_ -> {
-                throw new RejectedException(new Rejection.Timeout("switchover", SWITCHOVER_WAIT));
-              }));
+      if (!site.awaitLink(
+          now -> now.filter(link -> id.equals(link.takeover())).isEmpty(), SWITCHOVER_WAIT)) {
+        throw new RejectedException(new Rejection.Timeout("switchover", SWITCHOVER_WAIT));
+      }
       if (StandbyKey.PROMOTION
           .get(site.state())
           .filter(promotion -> id.equals(promotion.switchover()))
@@ -289,7 +282,7 @@ public final class StandbyService implements StandbyApi {
                       "Collection `%s` has no source".formatted(entry.name())));
       var source = run(() -> remote.call(new SourceRequest.GetDigest(role.source())));
       var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
-      var theirs = StandbyWaits.await(source);
+      var theirs = site.await(source);
       return new Comparison(
           own.summary().equals(theirs.summary()),
           own.points(),

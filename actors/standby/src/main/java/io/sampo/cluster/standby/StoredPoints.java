@@ -156,8 +156,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
                 Gatherers.<ShardId, A>mapConcurrent(
                     ReplicaVersions.MAX_CONCURRENT_SHARDS,
                     shard ->
-                        StandbyWaits.await(
-                            reader(routes, shard).read(request.apply(shard), deadline))))
+                        site.await(reader(routes, shard).read(request.apply(shard), deadline))))
             .toList();
     if (routes().entry().ring() != routes.entry().ring()) {
       throw shardsAreChanging(routes.entry());

@@ -58,13 +58,10 @@ record Takeover(
               .toList());
       checkFollowed(listing);
       channel.setSwitchover(true, id);
-      while (!followers.values().stream().allMatch(follower -> follower.isDrainedFor(id))) {
-        if (isOver(startNanos)) {
-          throw RejectedException.shardUnavailable(
-              "the standby has not received the last writes in time");
-        }
-        StandbyWaits.pause(site.scheduler(), POLL);
-      }
+      await(
+          () -> followers.values().stream().allMatch(follower -> follower.isDrainedFor(id)),
+          "the standby has not received the last writes in time",
+          startNanos);
       new RoleAssigner(site, remote, link, listing).mirrorAliases();
       Difference.checkSwitchover(site.compare(link, listing).differences());
       Difference.checkSwitchover(
@@ -99,7 +96,7 @@ record Takeover(
               "remote `%s` has not confirmed within %d s that it rejects writes: %s"
                   .formatted(link.remote(), TIMEOUT.toSeconds(), StandbyErrors.describe(e)));
         }
-        StandbyWaits.pause(site.scheduler(), RETRY_DELAY);
+        site.pause(RETRY_DELAY);
       }
     }
   }
@@ -110,13 +107,17 @@ record Takeover(
    */
   private <T> T callInTime(Supplier<T> requests, String otherwise, long startNanos) {
     var response = CompletableFuture.supplyAsync(requests, site.executor());
-    while (!response.isDone()) {
+    await(response::isDone, otherwise, startNanos);
+    return site.await(response);
+  }
+
+  private void await(BooleanSupplier condition, String otherwise, long startNanos) {
+    while (!condition.getAsBoolean()) {
       if (isOver(startNanos)) {
         throw RejectedException.shardUnavailable(otherwise);
       }
-      StandbyWaits.pause(site.scheduler(), POLL);
+      site.pause(POLL);
     }
-    return StandbyWaits.await(response);
   }
 
   /**
@@ -148,7 +149,7 @@ record Takeover(
     long startNanos = site.scheduler().nanoTime();
     var counts = unequalCounts(collection);
     while (counts.isPresent() && site.elapsedSince(startNanos).compareTo(COUNT_WAIT) < 0) {
-      StandbyWaits.pause(site.scheduler(), RETRY_DELAY);
+      site.pause(RETRY_DELAY);
       counts = unequalCounts(collection);
     }
     return counts.filter(_ -> !hasEqualDigests(collection)).map(PointCounts::difference);
