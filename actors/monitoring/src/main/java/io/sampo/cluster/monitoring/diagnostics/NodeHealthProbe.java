@@ -97,10 +97,9 @@ public final class NodeHealthProbe {
         dependencies.catalog().state().collections().values().stream()
             .filter(entry ->
                 entry.transfers().stream().map(TransferEntry::info).anyMatch(this::isOutgoing))
-            .map(entry -> transfers(entry.name()).toCompletableFuture())
+            .map(entry -> transfers(entry.name()))
             .toList();
-    return Futures.all(pending)
-        .thenApply(_ -> pending.stream().flatMap(one -> one.join().stream()).toList());
+    return Futures.results(pending).thenApply(all -> all.stream().flatMap(List::stream).toList());
   }
 
   private CompletionStage<List<NodeHealth.RunningTransfer>> transfers(String collection) {

@@ -4,6 +4,8 @@ import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
+import io.sampo.cluster.api.monitoring.CollectionOverview.Progress;
+import io.sampo.cluster.api.monitoring.CollectionOverview.Unit;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
@@ -120,22 +122,44 @@ record CollectionOverviewBuilder(
         .map(transfer -> {
           var progress = known.getOrDefault(transfer.number(), JUST_STARTED);
           return new CollectionOverview.Transfer(
-              transfer.info(),
-              progress.stage(),
-              TransferOrReshardingProgress.of(progress).describe());
+              transfer.info(), progress.stage(), describe(progress));
         })
         .toList();
   }
 
+  private static Progress describe(TransferProgress transfer) {
+    var took = transfer.took();
+    return transfer
+        .records()
+        .map(points -> progress(took, Unit.POINTS, points.done(), points.all()))
+        .or(() ->
+            transfer
+                .files()
+                .filter(files -> files.ofBytes() > 0)
+                .map(files -> progress(took, Unit.BYTES, files.bytes(), files.ofBytes())))
+        .orElseGet(() -> progress(took));
+  }
+
+  /** Describes work of which only the elapsed time is known. */
+  private static Progress progress(Duration elapsed) {
+    return new Progress(elapsed.toMillis() / 1e3, null, null, null, null);
+  }
+
+  /** Extrapolates the remaining time from the average rate. Both amounts may be estimates. */
+  private static Progress progress(Duration elapsed, Unit unit, long reported, long total) {
+    long done = Math.clamp(reported, 0, total);
+    var remaining =
+        done == 0 ? null : elapsed.multipliedBy(total - done).dividedBy(done).toMillis() / 1e3;
+    return new Progress(elapsed.toMillis() / 1e3, unit, done, total, remaining);
+  }
+
   private CollectionOverview.Resharding resharding(ReshardingEntry change, Duration elapsed) {
     return new CollectionOverview.Resharding(
-        change.info(),
-        change.stage().label(),
-        new TransferOrReshardingProgress(elapsed, migrated(change)).describe());
+        change.info(), change.stage().label(), migrated(change, elapsed));
   }
 
   /** Compares the moving points that have arrived with those that their sources hold. */
-  Optional<TransferOrReshardingProgress.Amount> migrated(ReshardingEntry change) {
+  Progress migrated(ReshardingEntry change, Duration elapsed) {
     var others =
         ReshardingRules.shards(entry, change.key()).stream()
             .map(ShardId::value)
@@ -147,9 +171,10 @@ record CollectionOverviewBuilder(
     var done = change.up() ? sum(changed, size) : sum(others, CollectionOverviewBuilder::moving);
     var total = change.up() ? sum(others, CollectionOverviewBuilder::moving) : sum(changed, size);
     return switch (change.stage()) {
-      case MIGRATING_POINTS -> points(done, total);
-      case HANDING_OVER, READ_HASH_RING_COMMITTED, WRITE_HASH_RING_COMMITTED -> points(done, done);
-      case ABORTING -> Optional.empty();
+      case MIGRATING_POINTS -> points(elapsed, done, total);
+      case HANDING_OVER, READ_HASH_RING_COMMITTED, WRITE_HASH_RING_COMMITTED ->
+          points(elapsed, done, done);
+      case ABORTING -> progress(elapsed);
     };
   }
 
@@ -158,11 +183,10 @@ record CollectionOverviewBuilder(
         .map(staying -> Math.max(0, replica.summary().points() - staying));
   }
 
-  private static Optional<TransferOrReshardingProgress.Amount> points(
-      Optional<Long> done, Optional<Long> total) {
-    return done.flatMap(some ->
-        total.map(all ->
-            new TransferOrReshardingProgress.Amount(CollectionOverview.Unit.POINTS, some, all)));
+  private static Progress points(Duration elapsed, Optional<Long> done, Optional<Long> total) {
+    return done.isPresent() && total.isPresent()
+        ? progress(elapsed, Unit.POINTS, done.get(), total.get())
+        : progress(elapsed);
   }
 
   /**

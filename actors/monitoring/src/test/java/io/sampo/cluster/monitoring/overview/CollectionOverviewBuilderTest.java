@@ -65,7 +65,7 @@ class CollectionOverviewBuilderTest {
         .total(Set.of(0, 1));
   }
 
-  private static TransferOrReshardingProgress resharding(boolean up, PeerStatsReport report) {
+  private static CollectionOverview.Progress resharding(boolean up, PeerStatsReport report) {
     var before =
         CatalogFixtures.with(Collections.nCopies(2, Map.of(1L, ReplicaState.ACTIVE)), List.of());
     var entry =
@@ -73,10 +73,8 @@ class CollectionOverviewBuilderTest {
             CatalogFixtures.after(
                 before,
                 CatalogFixtures.reshard(COLLECTION_ID, new UUID(1, 1), up, null, List.of(ONE))));
-    return new TransferOrReshardingProgress(
-        Duration.ofSeconds(10),
-        new CollectionOverviewBuilder(entry, Set.of(ONE), Map.of(ONE, report))
-            .migrated(Objects.requireNonNull(entry.resharding())));
+    return new CollectionOverviewBuilder(entry, Set.of(ONE), Map.of(ONE, report))
+        .migrated(Objects.requireNonNull(entry.resharding()), Duration.ofSeconds(10));
   }
 
   @Test
@@ -115,10 +113,10 @@ class CollectionOverviewBuilderTest {
 
   @Test
   void estimatesTheRestOfAReshardingFromTheGrowthOfItsTargets() {
-    assertThat(resharding(true, report(400, 400, 50)).remaining()).contains(Duration.ofSeconds(30));
-    assertThat(resharding(false, report(400, 300)).remaining()).contains(Duration.ofSeconds(20));
-    assertThat(resharding(true, report(400, 400, 0)).remaining()).isEmpty();
-    assertThat(resharding(true, report(300, 300)).amount()).isEmpty();
+    assertThat(resharding(true, report(400, 400, 50)).etaSec()).isEqualTo(30.0);
+    assertThat(resharding(false, report(400, 300)).etaSec()).isEqualTo(20.0);
+    assertThat(resharding(true, report(400, 400, 0)).etaSec()).isNull();
+    assertThat(resharding(true, report(300, 300)).total()).isNull();
   }
 
   @ParameterizedTest
