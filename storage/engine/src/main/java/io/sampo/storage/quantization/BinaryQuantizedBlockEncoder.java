@@ -1,10 +1,11 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /// A block of 1-bit codes for 32 vectors: the signs of each vector's rotated residual from a base
 /// vector. Two factors per code and the base's exact similarity give an unbiased estimate
@@ -29,9 +30,6 @@ public final class BinaryQuantizedBlockEncoder {
 
   /** The estimated score of an unused position in a block, lower than any real score. */
   public static final float NOTHING = -1e30f;
-
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final PreQuantizationVectorTransform space;
   private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.best();

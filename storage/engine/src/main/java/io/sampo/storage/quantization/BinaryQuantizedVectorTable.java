@@ -1,5 +1,7 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import java.lang.foreign.MemorySegment;
 
 /// The 1-bit codes of all rows, in blocks of 32, relative to the centroid. Scanning them reads
@@ -34,8 +36,7 @@ public record BinaryQuantizedVectorTable(
   /** Returns the standard error of a row's estimate for a query at distance 1 from the centroid. */
   public float standardError(int row) {
     long errors = offset(row) + BinaryQuantizedBlockEncoder.bytes(space.size());
-    return memory.get(
-        QuantizedVectorEncoder.FLOAT, errors + row % BinaryQuantizedBlockEncoder.BLOCK * 4L);
+    return memory.get(FLOAT, errors + row % BinaryQuantizedBlockEncoder.BLOCK * 4L);
   }
 
   /** Encodes vectors into the table. Not thread-safe. */

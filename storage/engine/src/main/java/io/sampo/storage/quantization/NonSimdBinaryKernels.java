@@ -1,13 +1,12 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /** Non-SIMD 1-bit kernels, used while the Vector API is unavailable or not yet JIT-compiled. */
 public final class NonSimdBinaryKernels implements BinaryQuantizedKernels {
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   @Override
   public int estimate(

@@ -1,9 +1,10 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.vector.VectorApiAvailability;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /// Integer dot products between the levels of {@link QuantizedVectorEncoder} and a quantized query.
 /// Stateless and thread-safe; all implementations return identical sums.
@@ -18,8 +19,6 @@ interface QuantizedKernels {
   int SIGNED = 128;
 
   int GROUP = 16;
-
-  ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   /** Returns the dot product of a query ({@code numbers}, ±127) and a 2-bit vector. */
   int twoBits(short[] numbers, MemorySegment levels, long offset);

@@ -1,5 +1,7 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
@@ -149,9 +151,7 @@ public final class QuantizedQuery {
    * @param errors the margin in standard errors, times the query's distance from the centroid
    */
   public float bound(int row, float errors) {
-    float times =
-        rows.memory()
-            .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
+    float times = rows.times(row);
     return score(row) + ONE_BIT_ERROR * errors * times;
   }
 
@@ -180,9 +180,7 @@ public final class QuantizedQuery {
       return !(Math.sqrt(Math.max(0, nearest)) * MAX_CROWDING < centroidDistance);
     }
     double distance = Math.sqrt(Math.max(0, perScore * (best - low)));
-    double times =
-        rows.memory()
-            .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
+    double times = rows.times(row);
     // The score error caused by quantizing the query. It is the same for rows close to each other.
     double shift =
         ROUNDING_ERROR
@@ -201,16 +199,14 @@ public final class QuantizedQuery {
   /** Returns the standard error of a row's score, which is rough if rows have no error bounds. */
   public float standardError(int row) {
     if (!rows.areLimited()) {
-      float times =
-          rows.memory()
-              .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
+      float times = rows.times(row);
       float length = (float) Math.sqrt(numbers.length) / QuantizedVectorEncoder.half(rows.bits());
       // In units of `times`, the rounding of a row is about as large at any number of bits.
       return times * (ONE_BIT_ERROR * centroidDistance + ROUNDING_ERROR * step * length);
     }
     long at = rows.gaps(row);
-    float residual = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);
-    float rowError = rows.memory().get(QuantizedVectorEncoder.FLOAT, at + Float.BYTES);
+    float residual = rows.memory().get(FLOAT, at);
+    float rowError = rows.memory().get(FLOAT, at + Float.BYTES);
     float error =
         centroidDistance * rowError / (float) Math.sqrt(numbers.length)
             + ROUNDING_ERROR * step * residual;
@@ -271,9 +267,7 @@ public final class QuantizedQuery {
   }
 
   private float estimate(MemorySegment memory, long at, long sum) {
-    return memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES)
-            * (step * (2 * sum - excess))
-        + (memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.ADD) * weight
-            + centroidSimilarity);
+    return memory.get(FLOAT, at + QuantizedVectorEncoder.TIMES) * (step * (2 * sum - excess))
+        + (memory.get(FLOAT, at + QuantizedVectorEncoder.ADD) * weight + centroidSimilarity);
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 
@@ -58,6 +60,11 @@ public record QuantizedRows(
     return offset(row) + rowBytes();
   }
 
+  /** Returns the factor that scales a row's levels in its score estimates. */
+  float times(int row) {
+    return memory.get(FLOAT, offset(row) + QuantizedVectorEncoder.TIMES);
+  }
+
   public long offset(int row) {
     return first + row * strideBytes;
   }
@@ -67,14 +74,13 @@ public record QuantizedRows(
     if (bits != Byte.SIZE) {
       throw new IllegalStateException("with fewer bits there is too little left of a vector");
     }
-    long at = offset(row);
-    float times = memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES);
+    float times = times(row);
     QuantizedKernels.best()
         .decode(
             space.encodedCentroid(),
             space.isEuclid() ? times / 2 : times,
             memory,
-            at + QuantizedVectorEncoder.LEVELS,
+            offset(row) + QuantizedVectorEncoder.LEVELS,
             rotated);
   }
 

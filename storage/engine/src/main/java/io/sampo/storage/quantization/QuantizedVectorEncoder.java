@@ -1,9 +1,9 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /// Encodes a vector at 1, 2, 4 or 8 bits per dimension: its rotated residual from the centroid,
 /// quantized uniformly, plus two factors that make the similarity estimate unbiased (as "RaBitQ"
@@ -27,9 +27,6 @@ final class QuantizedVectorEncoder {
 
   /** Size of the error bounds that {@link #putErrorBounds} writes. */
   static final int ERROR_BOUNDS_BYTES = 8;
-
-  static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final int bits;
   private final PreQuantizationVectorTransform space;

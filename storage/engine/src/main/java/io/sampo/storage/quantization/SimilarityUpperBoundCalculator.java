@@ -1,5 +1,7 @@
 package io.sampo.storage.quantization;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.vector.VectorLimits;
 
 /**
@@ -60,8 +62,8 @@ public final class SimilarityUpperBoundCalculator {
 
   public float upperBound(int row) {
     long at = rows.gaps(row);
-    float far = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);
-    float cut = rows.memory().get(QuantizedVectorEncoder.FLOAT, at + Float.BYTES);
+    float far = rows.memory().get(FLOAT, at);
+    float cut = rows.memory().get(FLOAT, at + Float.BYTES);
     float rowLength = centroidLength + far;
     float products = rowLength * (rows.space().isEuclid() ? rowLength : queryLength);
     return query.score(row)

@@ -1,12 +1,13 @@
 package io.sampo.storage.segment;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.row.PayloadFile;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
@@ -26,10 +27,6 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
   private static final int RECORD_BYTES = 32;
   private static final long CHUNK = 1L << 20;
   private static final int HAS_FIELD_STAMPS = Integer.MIN_VALUE;
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   static PayloadUpdateLog create(SegmentIo place) {
     var disk = place.disk();

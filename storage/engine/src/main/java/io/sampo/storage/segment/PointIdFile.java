@@ -1,10 +1,11 @@
 package io.sampo.storage.segment;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
-import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
@@ -72,10 +73,10 @@ record PointIdFile(
         if (older.byteSize() == 0) {
           older = out.scratch((long) count * Integer.BYTES);
         }
-        older.setAtIndex(Ints.LAYOUT, row, row(slots.get(slot)) + 1);
+        older.setAtIndex(INT, row, row(slots.get(slot)) + 1);
       }
       long hash = PointIdToRowTable.hash(high, low, uuid);
-      table.setAtIndex(Longs.LAYOUT, slot, (hash << Integer.SIZE) | (row + 1));
+      table.setAtIndex(LONG, slot, (hash << Integer.SIZE) | (row + 1));
     }
     out.putSection(table);
     out.putSection(older);
@@ -152,7 +153,7 @@ record PointIdFile(
     }
     try {
       file.verify(file.offsetOf(olderRows) + (long) row * Integer.BYTES, Integer.BYTES);
-      int older = olderRows.getAtIndex(Ints.LAYOUT, row) - 1;
+      int older = olderRows.getAtIndex(INT, row) - 1;
       require(older >= -1 && older < row, "the rows of an id are out of order");
       return older;
     } catch (StorageException | IllegalArgumentException e) {

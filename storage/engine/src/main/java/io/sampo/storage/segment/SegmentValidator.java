@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import static io.sampo.storage.io.LittleEndian.LONG;
 import static io.sampo.storage.segment.ManifestValidator.require;
 
 import io.sampo.storage.io.ImmutableFileOperations;
@@ -12,8 +13,6 @@ import io.sampo.storage.segment.Manifest.SegmentEntry;
 import io.sampo.storage.segment.Manifest.VectorCount;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.row.RowMetadataFile;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
@@ -29,8 +28,6 @@ import java.util.stream.IntStream;
  */
 public record SegmentValidator(
     ReadOnlyDisk disk, Path shard, Manifest manifest, SegmentEntry entry) {
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   /** Size of a deletion record: the row and the operation that deleted it. */
   private static final int DELETION_BYTES = 2 * Long.BYTES;

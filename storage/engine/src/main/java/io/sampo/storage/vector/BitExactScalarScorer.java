@@ -1,9 +1,9 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -11,8 +11,6 @@ import java.util.Arrays;
  * lanes and summation order. Not thread-safe.
  */
 final class BitExactScalarScorer {
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int ACCUMULATORS = 4;
 
   private final Distance distance;

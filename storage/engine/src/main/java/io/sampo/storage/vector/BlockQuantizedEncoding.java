@@ -1,8 +1,10 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+import static io.sampo.storage.io.LittleEndian.SHORT;
+
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /**
  * The encoding of the {@code turbo} datatypes. Each block of 64 values holds a float32 scale
@@ -15,10 +17,6 @@ final class BlockQuantizedEncoding implements DenseVectorEncoding {
   static final BlockQuantizedEncoding OF_16_BITS = new BlockQuantizedEncoding(16);
 
   private static final int BLOCK = 64;
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfShort SHORT =
-      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final int bits;
 

@@ -1,8 +1,9 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.function.LongFunction;
 
 /// The temporary one-byte *codes* by which a graph build compares rows with each other.
@@ -40,8 +41,6 @@ public final class ByteVectors {
   private static final int MIN_STEPS = 32;
 
   private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED;
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final MemorySegment memory;
   private final float[] centroid;

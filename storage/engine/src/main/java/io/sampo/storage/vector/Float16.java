@@ -1,15 +1,13 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.SHORT;
+
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /** The {@code float16} encoding: IEEE 754 half precision, rounded to nearest. */
 record Float16() implements DenseVectorEncoding {
   static final Float16 INSTANCE = new Float16();
   private static final DistanceKernels KERNELS = new EncodedVectorDistanceKernels(INSTANCE);
-  private static final ValueLayout.OfShort SHORT =
-      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   @Override
   public long bytes(int dimension) {

@@ -1,14 +1,12 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /** The {@code float32} encoding, which stores values unchanged. */
 record Float32() implements DenseVectorEncoding {
   static final Float32 INSTANCE = new Float32();
-  static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   @Override
   public long bytes(int dimension) {

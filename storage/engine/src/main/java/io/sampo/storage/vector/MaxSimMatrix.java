@@ -1,5 +1,6 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
 import static io.sampo.storage.vector.VectorApiMatrixKernels.TILE_COLUMNS;
 import static io.sampo.storage.vector.VectorApiMatrixKernels.TILE_ROWS;
 
@@ -75,7 +76,7 @@ final class MaxSimMatrix {
 
   private void decode(MemorySegment rows, long offsetBytes, int count) {
     if (encoding instanceof Float32) {
-      MemorySegment.copy(rows, Float32.FLOAT, offsetBytes, batch, 0, count * dimension);
+      MemorySegment.copy(rows, FLOAT, offsetBytes, batch, 0, count * dimension);
       return;
     }
     var values = ScratchBuffers.own().values(dimension);

@@ -1,17 +1,15 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /**
  * Non-SIMD distance kernels with double-precision sums: the fallback without the Vector API, and
  * the baseline for tests.
  */
 public final class ScalarKernels implements DistanceKernels {
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   @Override
   public float between(

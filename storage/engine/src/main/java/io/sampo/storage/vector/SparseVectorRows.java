@@ -1,19 +1,16 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import io.sampo.storage.model.VectorValue;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /**
  * One named sparse vector of a segment. Each row holds its indices in unsigned ascending order,
  * then their weights, 4 bytes each. Thread-safe.
  */
 public record SparseVectorRows(VariableLengthRows rows) {
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int WEIGHT_BYTES = Integer.BYTES + Float.BYTES;
 
   /** Returns a sparse vector's stored bytes: its indices, then its weights. */

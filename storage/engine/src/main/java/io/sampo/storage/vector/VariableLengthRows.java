@@ -1,12 +1,12 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -16,8 +16,6 @@ import java.util.Objects;
  */
 public record VariableLengthRows(AppendFile content, AppendFile ends) {
   private static final long ENDS_CHUNK = 1L << 17;
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   public static VariableLengthRows create(Disk disk, Path content, Path ends, long chunkBytes) {
     return new VariableLengthRows(

@@ -1,8 +1,9 @@
 package io.sampo.storage.vector;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
@@ -28,8 +29,6 @@ public final class VectorApiKernels implements DistanceKernels {
 
   private static final int STEP = 4 * LANES;
   private static final long LANE_BYTES = (long) LANES * Float.BYTES;
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final VectorShuffle<Float> BY_8 = rotatedBy(8);
   private static final VectorShuffle<Float> BY_4 = rotatedBy(4);
   private static final VectorShuffle<Float> BY_2 = rotatedBy(2);

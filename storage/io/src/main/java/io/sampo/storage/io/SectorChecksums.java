@@ -1,8 +1,9 @@
 package io.sampo.storage.io;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import io.sampo.storage.memory.PageCacheControl;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -30,8 +31,6 @@ public final class SectorChecksums {
 
   private static final int[] NONE = {};
   private static final Logger LOG = LoggerFactory.getLogger(SectorChecksums.class);
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final Disk disk;
   private final Path dataFile;

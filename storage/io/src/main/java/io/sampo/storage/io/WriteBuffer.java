@@ -1,22 +1,19 @@
 package io.sampo.storage.io;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /**
  * A growable, reusable off-heap buffer that collects a batch for a single file write.
  * Little-endian; not thread-safe.
  */
 public final class WriteBuffer {
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private MemorySegment memory;
   private long position;

@@ -1,8 +1,8 @@
 package io.sampo.storage.index.column;
 
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * index from a damaged file throws {@link IndexOutOfBoundsException}. Thread-safe.
  */
 public final class Longs {
-  /** The layout of the values in a file. */
-  public static final ValueLayout.OfLong LAYOUT =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final long @Nullable [] array;
   private final MemorySegment mapped;
@@ -39,7 +36,7 @@ public final class Longs {
   }
 
   public long get(int index) {
-    return array != null ? array[index] : mapped.getAtIndex(LAYOUT, index);
+    return array != null ? array[index] : mapped.getAtIndex(LONG, index);
   }
 
   /**
@@ -50,7 +47,7 @@ public final class Longs {
     if (array != null) {
       System.arraycopy(array, from, into, 0, count);
     } else {
-      MemorySegment.copy(mapped, LAYOUT, (long) from * Long.BYTES, into, 0, count);
+      MemorySegment.copy(mapped, LONG, (long) from * Long.BYTES, into, 0, count);
     }
   }
 

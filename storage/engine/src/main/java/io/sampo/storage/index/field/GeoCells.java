@@ -1,6 +1,7 @@
 package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Longs;
@@ -57,7 +58,7 @@ record GeoCells(Longs entries) {
       for (int at = 0; at < part.size(); at += 2, location++) {
         int x = column(Double.longBitsToDouble(part.get(at)));
         int y = line(Double.longBitsToDouble(part.get(at + 1)));
-        entries.setAtIndex(Longs.LAYOUT, location, firstEntry(x, y) | location);
+        entries.setAtIndex(LONG, location, firstEntry(x, y) | location);
       }
     }
     // A radix sort needs no heap. An even number of passes ends in the first buffer.
@@ -73,14 +74,14 @@ record GeoCells(Longs entries) {
     long count = from.byteSize() / Long.BYTES;
     var starts = new long[(1 << Byte.SIZE) + 1];
     for (long i = 0; i < count; i++) {
-      starts[Byte.toUnsignedInt((byte) (from.getAtIndex(Longs.LAYOUT, i) >>> shift)) + 1]++;
+      starts[Byte.toUnsignedInt((byte) (from.getAtIndex(LONG, i) >>> shift)) + 1]++;
     }
     for (int digit = 1; digit < starts.length; digit++) {
       starts[digit] += starts[digit - 1];
     }
     for (long i = 0; i < count; i++) {
-      long entry = from.getAtIndex(Longs.LAYOUT, i);
-      to.setAtIndex(Longs.LAYOUT, starts[Byte.toUnsignedInt((byte) (entry >>> shift))]++, entry);
+      long entry = from.getAtIndex(LONG, i);
+      to.setAtIndex(LONG, starts[Byte.toUnsignedInt((byte) (entry >>> shift))]++, entry);
     }
   }
 

@@ -1,8 +1,10 @@
 package io.sampo.storage.index.field;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
-import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -30,7 +32,7 @@ record MappedPostingLists(MemorySegment lists, Longs entries) implements Posting
           (part, term) ->
               RowBitmap.addShifted(
                   rows, parts.get(part).data().rows(term), parts.get(part).base()));
-      entries.setAtIndex(Longs.LAYOUT, id, writeList(rows, out));
+      entries.setAtIndex(LONG, id, writeList(rows, out));
     }
     out.endSection();
     out.putSection(entries);
@@ -101,17 +103,17 @@ record MappedPostingLists(MemorySegment lists, Longs entries) implements Posting
   }
 
   private int size(long offset) {
-    return lists.get(Ints.LAYOUT, offset);
+    return lists.get(INT, offset);
   }
 
   private int[] array(long offset) {
     var rows = new int[size(offset)];
-    MemorySegment.copy(lists, Ints.LAYOUT, offset + Integer.BYTES, rows, 0, rows.length);
+    MemorySegment.copy(lists, INT, offset + Integer.BYTES, rows, 0, rows.length);
     return rows;
   }
 
   private RoaringBitmap bitmap(long offset) {
-    int lengthBytes = lists.get(Ints.LAYOUT, offset + Integer.BYTES);
+    int lengthBytes = lists.get(INT, offset + Integer.BYTES);
     return RowBitmap.decode(lists.asSlice(offset + 2 * Integer.BYTES, lengthBytes));
   }
 }

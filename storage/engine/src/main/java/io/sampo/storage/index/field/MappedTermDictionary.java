@@ -1,6 +1,8 @@
 package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.index.column.IndexFileSectionReader;
@@ -56,8 +58,8 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
     var hashes = out.scratch((long) merge.maxSize() * Integer.BYTES);
     merge.run((term, id) -> {
       out.putBytes(term);
-      starts.setAtIndex(Longs.LAYOUT, id + 1L, out.position());
-      hashes.setAtIndex(Ints.LAYOUT, id, hash(term));
+      starts.setAtIndex(LONG, id + 1L, out.position());
+      hashes.setAtIndex(INT, id, hash(term));
     });
     out.endSection();
     out.putSection(starts.asSlice(0, (merge.size() + 1L) * Long.BYTES));
@@ -71,8 +73,8 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
     for (int term = 0; term < terms; term++) {
       int first = firstSlot(hashes.get(term), capacity);
       for (int slot = first; slot < first + MAX_PROBES; slot++) {
-        if (slots.getAtIndex(Ints.LAYOUT, slot) == 0) {
-          slots.setAtIndex(Ints.LAYOUT, slot, term + 1);
+        if (slots.getAtIndex(INT, slot) == 0) {
+          slots.setAtIndex(INT, slot, term + 1);
           break;
         }
       }

@@ -1,6 +1,7 @@
 package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
@@ -38,8 +39,8 @@ record RowBuckets(Longs words) {
       bitmap.fill((byte) 0);
       for (int at = start(bucket, rows); at < start(bucket + 1, rows); at++) {
         int row = rows.get(at);
-        long word = bitmap.getAtIndex(Longs.LAYOUT, row / Long.SIZE);
-        bitmap.setAtIndex(Longs.LAYOUT, row / Long.SIZE, word | 1L << row);
+        long word = bitmap.getAtIndex(LONG, row / Long.SIZE);
+        bitmap.setAtIndex(LONG, row / Long.SIZE, word | 1L << row);
       }
       out.putBytes(bitmap);
     }

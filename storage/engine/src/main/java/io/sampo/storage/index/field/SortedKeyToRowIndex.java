@@ -1,6 +1,7 @@
 package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+import static io.sampo.storage.io.LittleEndian.INT;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
@@ -71,7 +72,7 @@ record SortedKeyToRowIndex(List<Run> runs) {
     for (long at = 0; at < size; at++) {
       var cursor = queue.remove();
       out.putLong(cursor.key);
-      rows.setAtIndex(Ints.LAYOUT, at, cursor.row);
+      rows.setAtIndex(INT, at, cursor.row);
       if (cursor.advance()) {
         queue.add(cursor);
       }

@@ -1,8 +1,9 @@
 package io.sampo.storage.index.field;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.index.column.IndexFileSectionWriter;
-import io.sampo.storage.index.column.Ints;
-import io.sampo.storage.index.column.Longs;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
@@ -85,9 +86,9 @@ final class TermDictionaryMerger {
         previous = cursor.term;
         visitor.accept(cursor.term, size++);
       }
-      mergedIds.setAtIndex(Ints.LAYOUT, termsBefore[cursor.part] + cursor.id, size - 1);
-      sources.setAtIndex(Longs.LAYOUT, source, ((long) cursor.part << Integer.SIZE) | cursor.id);
-      firstSources.setAtIndex(Ints.LAYOUT, size, source + 1);
+      mergedIds.setAtIndex(INT, termsBefore[cursor.part] + cursor.id, size - 1);
+      sources.setAtIndex(LONG, source, ((long) cursor.part << Integer.SIZE) | cursor.id);
+      firstSources.setAtIndex(INT, size, source + 1);
       if (cursor.advance()) {
         queue.add(cursor);
       }
@@ -95,14 +96,14 @@ final class TermDictionaryMerger {
   }
 
   int mergedId(int part, int term) {
-    return mergedIds.getAtIndex(Ints.LAYOUT, termsBefore[part] + term);
+    return mergedIds.getAtIndex(INT, termsBefore[part] + term);
   }
 
   /** Visits, in order, the input dictionaries that contain the term with this merged id. */
   void forEachSource(int mergedId, SourceVisitor visitor) {
-    int end = firstSources.getAtIndex(Ints.LAYOUT, mergedId + 1L);
-    for (int at = firstSources.getAtIndex(Ints.LAYOUT, mergedId); at < end; at++) {
-      long source = sources.getAtIndex(Longs.LAYOUT, at);
+    int end = firstSources.getAtIndex(INT, mergedId + 1L);
+    for (int at = firstSources.getAtIndex(INT, mergedId); at < end; at++) {
+      long source = sources.getAtIndex(LONG, at);
       visitor.visit((int) (source >>> Integer.SIZE), (int) source);
     }
   }

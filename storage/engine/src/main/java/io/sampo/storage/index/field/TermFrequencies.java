@@ -1,11 +1,11 @@
 package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
-import io.sampo.storage.index.column.Longs;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -33,7 +33,7 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
     var starts = out.scratch((merge.size() + 1L) * Long.BYTES);
     for (int id = 0; id < merge.size(); id++) {
       merge.forEachSource(id, (part, term) -> writePairs(parts.get(part), term, out));
-      starts.setAtIndex(Longs.LAYOUT, id + 1L, out.position());
+      starts.setAtIndex(LONG, id + 1L, out.position());
     }
     out.endSection();
     out.putSection(starts);

@@ -1,9 +1,9 @@
 package io.sampo.storage.index.graph;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /// The adjacency lists of a graph, one fixed-size record per row. A record consists of blocks of 32
 /// slots, each holding a row number or -1, and optionally the neighbors' {@link
@@ -16,8 +16,6 @@ import java.nio.ByteOrder;
 record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes) {
   static final int FREE = -1;
   private static final long ROWS = (long) BinaryQuantizedBlockEncoder.BLOCK * Integer.BYTES;
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private static int blocks(int places) {
     return (places + BinaryQuantizedBlockEncoder.BLOCK - 1) / BinaryQuantizedBlockEncoder.BLOCK;

@@ -1,10 +1,12 @@
 package io.sampo.storage.index.graph;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -23,11 +25,6 @@ import org.roaringbitmap.RoaringBitmap;
  * other. A search walks the originals and then adds their duplicates. Immutable.
  */
 final class DuplicateVectorMap {
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   /** Maximum number of distinct vectors with the same hash that duplicate detection compares. */
   private static final int MAX_COLLISIONS = 8;

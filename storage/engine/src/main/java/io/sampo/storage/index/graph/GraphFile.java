@@ -1,5 +1,8 @@
 package io.sampo.storage.index.graph;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
@@ -13,8 +16,6 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -89,12 +90,6 @@ final class GraphFile {
    * Header flag that is set if bulk insertion was disabled; see {@link GraphSettings#pointByPoint}.
    */
   private static final int POINT_BY_POINT = 2;
-
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-
-  private static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private GraphFile() {}
 

@@ -1,11 +1,12 @@
 package io.sampo.storage.index.sparse;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /// The sparse inverted index of a sealed segment, mapped from its file. Little-endian:
@@ -19,12 +20,6 @@ public final class PostingsFile implements InvertedIndex {
   static final int ENTRY = 16;
   private static final int TRAILER = 8;
   static final long CHUNK = 32L << 20;
-  static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  static final ValueLayout.OfFloat FLOAT =
-      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final AppendFile file;
   private final WeightEncoding encoding;

@@ -1,8 +1,8 @@
 package io.sampo.storage.index.sparse;
 
 import static io.sampo.storage.index.sparse.PostingsFile.ENTRY;
-import static io.sampo.storage.index.sparse.PostingsFile.INT;
-import static io.sampo.storage.index.sparse.PostingsFile.LONG;
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
 
 import java.lang.foreign.MemorySegment;
 

@@ -1,5 +1,8 @@
 package io.sampo.storage.index.sparse;
 
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.WriteBuffer;
@@ -156,9 +159,9 @@ public final class PostingsWriter {
       }
       int place = counts.place(index);
       long at = next[place];
-      buffer.set(PostingsFile.INT, at, row);
+      buffer.set(INT, at, row);
       long toWeight = (long) counts.count(place) * Integer.BYTES;
-      buffer.set(PostingsFile.FLOAT, at + toWeight, SparseVectorRows.weight(weights, i));
+      buffer.set(FLOAT, at + toWeight, SparseVectorRows.weight(weights, i));
       next[place] = at + Integer.BYTES;
     }
   }

@@ -1,12 +1,12 @@
 package io.sampo.storage.index.sparse;
 
-import static io.sampo.storage.index.sparse.PostingsFile.FLOAT;
+import static io.sampo.storage.io.LittleEndian.FLOAT;
+import static io.sampo.storage.io.LittleEndian.SHORT;
 
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -26,8 +26,6 @@ public enum WeightEncoding {
    */
   UINT8("-uint8");
 
-  private static final ValueLayout.OfShort SHORT =
-      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final float MAX_FLOAT16 = 65_504;
   private static final int MAX_LEVEL = 255;
 

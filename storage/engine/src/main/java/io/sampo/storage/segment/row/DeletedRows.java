@@ -1,12 +1,12 @@
 package io.sampo.storage.segment.row;
 
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBuffer;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -19,8 +19,6 @@ import java.util.Objects;
  */
 public final class DeletedRows {
   private static final long CHUNK = 1L << 20;
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int RECORD = 16;
 
   private final AppendFile log;

@@ -1,12 +1,13 @@
 package io.sampo.storage.segment.row;
 
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Payload;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -21,8 +22,6 @@ import java.util.zip.CRC32C;
 public record PayloadFile(AppendFile file) {
   private static final int HEADER = 8;
   private static final long CHUNK = 16L << 20;
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   public static PayloadFile create(Disk disk, Path path) {
     return new PayloadFile(AppendFile.create(disk, path, CHUNK));

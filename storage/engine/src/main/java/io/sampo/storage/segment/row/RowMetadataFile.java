@@ -1,5 +1,8 @@
 package io.sampo.storage.segment.row;
 
+import static io.sampo.storage.io.LittleEndian.INT;
+import static io.sampo.storage.io.LittleEndian.LONG;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
@@ -9,8 +12,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 
@@ -31,10 +32,6 @@ public final class RowMetadataFile {
   private static final int MASK = ROWS_PER_CHUNK - 1;
   private static final int FLAGS = 64;
   private static final int HAS_FIELD_STAMPS = Integer.MIN_VALUE;
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private static final long[] NO_ROWS = {};
 

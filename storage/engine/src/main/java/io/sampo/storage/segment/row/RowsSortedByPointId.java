@@ -1,6 +1,7 @@
 package io.sampo.storage.segment.row;
 
-import io.sampo.storage.index.column.Ints;
+import static io.sampo.storage.io.LittleEndian.INT;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.model.PointId;
 import java.lang.foreign.Arena;
@@ -46,7 +47,7 @@ public final class RowsSortedByPointId {
       if (file != null) {
         file.verifyOnce(file.offsetOf(byId) + (long) place * Integer.BYTES, Integer.BYTES);
       }
-      return byId.getAtIndex(Ints.LAYOUT, place);
+      return byId.getAtIndex(INT, place);
     }
   }
 
@@ -106,7 +107,7 @@ public final class RowsSortedByPointId {
       var takeOld =
           young == added.length
               || (old < from && rows.compareIds(order.row(old), rows, added[young]) <= 0);
-      merged.setAtIndex(Ints.LAYOUT, i, takeOld ? order.row(old++) : added[young++]);
+      merged.setAtIndex(INT, i, takeOld ? order.row(old++) : added[young++]);
     }
     return new Sorted(bound, merged);
   }
