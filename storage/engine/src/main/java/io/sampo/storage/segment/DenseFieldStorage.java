@@ -21,41 +21,21 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   private final DenseVectors rows;
   private final LazyBinaryQuantizedVectors codes;
 
-  private DenseFieldStorage(VectorField field, DenseVectors rows) {
+  DenseFieldStorage(SegmentIo place, AppendFile.Opener files, VectorField field) {
     super(field);
-    this.rows = rows;
+    rows =
+        DenseVectors.of(
+            files,
+            SegmentFiles.vectors(field),
+            field.size(),
+            field.encoding(),
+            place.vectorChunkBytes());
     codes = new LazyBinaryQuantizedVectors(field.size(), field.distance(), this::verifiedVector);
   }
 
   private float[] verifiedVector(int row) {
     verifier().verify(row);
     return rows.get(row, field().distance());
-  }
-
-  static DenseFieldStorage create(SegmentIo place, VectorField field) {
-    return new DenseFieldStorage(
-        field,
-        DenseVectors.create(
-            place.disk(),
-            place.file(SegmentFiles.vectors(field)),
-            field.size(),
-            field.encoding(),
-            place.vectorChunkBytes()));
-  }
-
-  static DenseFieldStorage open(
-      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
-    var name = SegmentFiles.vectors(field);
-    return new DenseFieldStorage(
-        field,
-        DenseVectors.open(
-            place.disk(),
-            place.file(name),
-            field.size(),
-            field.encoding(),
-            place.vectorChunkBytes(),
-            files.extent(name),
-            growing));
   }
 
   public DenseVectors rows() {

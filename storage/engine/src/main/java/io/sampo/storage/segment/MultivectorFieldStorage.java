@@ -48,21 +48,12 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   /** All rows' vectors, quantized; {@code null} without a graph or without quantization. */
   private volatile @Nullable QuantizedVectorFile quantized;
 
-  private MultivectorFieldStorage(VectorField field, VariableLengthRows store) {
+  MultivectorFieldStorage(SegmentIo place, AppendFile.Opener files, VectorField field) {
     super(field);
-    this.store = store;
+    store = SegmentFiles.variableRows(place, files, field);
     encoding = field.encoding();
     strideBytes = encoding.bytes(field.size());
     codes = new LazyBinaryQuantizedVectors(field.size(), field.distance(), this::verifiedVector);
-  }
-
-  static MultivectorFieldStorage create(SegmentIo place, VectorField field) {
-    return new MultivectorFieldStorage(field, SegmentFiles.newVariableRows(place, field));
-  }
-
-  static MultivectorFieldStorage open(
-      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
-    return new MultivectorFieldStorage(field, files.variableRows(place, field, growing));
   }
 
   /** Returns the index of the row's first vector in the concatenation of all multivectors. */
@@ -183,9 +174,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   void openIndex(SegmentIo place, SegmentFiles files) {
     var name = SegmentFiles.means(field());
     if (files.extents().containsKey(name)) {
-      var file =
-          AppendFile.openSealed(
-              place.disk(), place.file(name), place.vectorChunkBytes(), files.extent(name));
+      var file = place.sealed(files).open(name, place.vectorChunkBytes());
       means = file;
       graphs.open(place, files, rows(file));
       if (graph() != null && files.extents().containsKey(SegmentFiles.quantized(field()))) {
@@ -204,9 +193,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     if (indexing.graphFor(field(), bytes()) == null) {
       return IndexCheck.NONE;
     }
-    var file =
-        AppendFile.create(
-            place.disk(), place.file(SegmentFiles.means(field())), place.vectorChunkBytes());
+    var file = place.create(SegmentFiles.means(field()), place.vectorChunkBytes());
     means = file;
     writeMeans(file, workers);
     var check = graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
@@ -234,9 +221,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   private void quantize(SegmentIo io, int bits, GraphBuildParallelLoop workers) {
-    var file =
-        AppendFile.create(
-            io.disk(), io.file(SegmentFiles.quantized(field())), io.vectorChunkBytes());
+    var file = io.create(SegmentFiles.quantized(field()), io.vectorChunkBytes());
     try {
       quantized =
           QuantizedVectorFile.write(
@@ -249,8 +234,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   private void openQuantized(SegmentIo io, SegmentFiles files) {
     var name = SegmentFiles.quantized(field());
-    var file =
-        AppendFile.openSealed(io.disk(), io.file(name), io.vectorChunkBytes(), files.extent(name));
+    var file = io.sealed(files).open(name, io.vectorChunkBytes());
     quantized =
         QuantizedVectorFile.read(file, field().distance(), field().size(), first(store.count()))
             .orElseThrow(

@@ -28,15 +28,17 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
   private static final long CHUNK = 1L << 20;
   private static final int HAS_FIELD_STAMPS = Integer.MIN_VALUE;
 
+  private PayloadUpdateLog(AppendFile.Opener files) {
+    this(
+        files.open(SegmentFiles.UPDATES, CHUNK),
+        new PayloadFile(files, SegmentFiles.UPDATED_PAYLOADS),
+        files.open(SegmentFiles.UPDATED_KEYS, CHUNK));
+  }
+
   static PayloadUpdateLog create(SegmentIo place) {
-    var disk = place.disk();
-    var log =
-        new PayloadUpdateLog(
-            AppendFile.create(disk, place.file(SegmentFiles.UPDATES), CHUNK),
-            PayloadFile.create(disk, place.file(SegmentFiles.UPDATED_PAYLOADS)),
-            AppendFile.create(disk, place.file(SegmentFiles.UPDATED_KEYS), CHUNK));
+    var log = new PayloadUpdateLog(place::create);
     log.records.useSectorChecksums();
-    disk.forceFolder(place.folder());
+    place.disk().forceFolder(place.folder());
     return log;
   }
 
@@ -47,14 +49,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
             && files.extent(SegmentFiles.UPDATES).lengthBytes() % RECORD_BYTES == 0
             && files.extent(SegmentFiles.UPDATED_KEYS).lengthBytes() % Integer.BYTES == 0,
         "the payload update log is incomplete");
-    return new PayloadUpdateLog(
-        open(place, files, SegmentFiles.UPDATES),
-        PayloadFile.open(place.disk(), place.file(payloads), files.extent(payloads), true),
-        open(place, files, SegmentFiles.UPDATED_KEYS));
-  }
-
-  private static AppendFile open(SegmentIo place, SegmentFiles files, String name) {
-    return AppendFile.open(place.disk(), place.file(name), CHUNK, files.extent(name));
+    return new PayloadUpdateLog(place.growing(files));
   }
 
   Map<String, AppendFile> files() {

@@ -60,7 +60,7 @@ public final class Segment {
   private final RowsSortedByPointId order;
   private final ReshardingRowFilterCache ranges;
   private final PackedCodesCache packedCodes;
-  private volatile SegmentPayloadIndexes indexes;
+  private volatile SegmentPayloadIndexes indexes = SegmentPayloadIndexes.empty();
   private final SegmentIndexFiles indexFiles = new SegmentIndexFiles(this);
   private volatile boolean isDirectorySynced;
   private final UnindexedRowVisibilityTracker seen = new UnindexedRowVisibilityTracker();
@@ -76,26 +76,24 @@ public final class Segment {
   private int rowCount;
   private @Nullable SegmentChecker checker;
 
+  /** Creates or opens the files. Those of the {@code logs} grow even in a sealed segment. */
   private Segment(
       int number,
       SegmentIo place,
       Layout layout,
-      RowMetadataFile rows,
-      PayloadFile payloads,
-      List<VectorFieldStorage> vectors,
-      DeletedRows deleted,
-      SegmentPayloadIndexes indexes,
+      AppendFile.Opener files,
+      AppendFile.Opener logs,
       boolean sorted,
       boolean sealed) {
     this.number = number;
     this.place = place;
     this.memory = place.memory();
     this.layout = layout;
-    this.rows = rows;
-    this.payloads = payloads;
-    this.vectors = List.copyOf(vectors);
-    this.deleted = deleted;
-    this.indexes = indexes;
+    rows = new RowMetadataFile(files, SegmentFiles.ROWS, layout.slots().size());
+    payloads = new PayloadFile(files, SegmentFiles.PAYLOADS);
+    vectors =
+        layout.slots().stream().map(field -> VectorFieldStorage.of(place, files, field)).toList();
+    deleted = new DeletedRows(logs, SegmentFiles.DELETED, rows.rows());
     this.sealed = sealed;
     rowCount = rows.rows();
     ids = new PointIdToRowTable(rows, 0);
@@ -109,20 +107,9 @@ public final class Segment {
   }
 
   public static Segment create(int number, SegmentIo place, Layout layout) {
-    var disk = place.disk();
-    disk.createFolder(place.folder());
-    var created =
-        new Segment(
-            number,
-            place,
-            layout,
-            RowMetadataFile.create(disk, place.file(SegmentFiles.ROWS), layout.slots().size()),
-            PayloadFile.create(disk, place.file(SegmentFiles.PAYLOADS)),
-            layout.slots().stream().map(field -> VectorFieldStorage.create(place, field)).toList(),
-            DeletedRows.create(disk, place.file(SegmentFiles.DELETED)),
-            SegmentPayloadIndexes.empty(place.memory()),
-            false,
-            false);
+    place.disk().createFolder(place.folder());
+    var created = new Segment(number, place, layout, place::create, place::create, false, false);
+    created.indexes = SegmentPayloadIndexes.empty(place.memory());
     created.reserveFootprint();
     return created;
   }
@@ -132,39 +119,10 @@ public final class Segment {
    * still be appended to, but not of sealed files. Does not load payload indexes.
    */
   public static Segment open(SegmentIo place, Manifest.SegmentEntry entry, Layout layout) {
-    var disk = place.disk();
-    var files = entry.files();
-    var growing = !entry.sealed();
-    var rows =
-        RowMetadataFile.open(
-            disk,
-            place.file(SegmentFiles.ROWS),
-            layout.slots().size(),
-            files.extent(SegmentFiles.ROWS),
-            growing);
+    var logs = place.growing(entry.files());
+    var files = entry.sealed() ? place.sealed(entry.files()) : logs;
     var opened =
-        new Segment(
-            entry.number(),
-            place,
-            layout,
-            rows,
-            PayloadFile.open(
-                disk,
-                place.file(SegmentFiles.PAYLOADS),
-                files.extent(SegmentFiles.PAYLOADS),
-                growing),
-            layout.slots().stream()
-                .map(field -> VectorFieldStorage.open(place, field, files, growing))
-                .toList(),
-            DeletedRows.open(
-                disk,
-                place.file(SegmentFiles.DELETED),
-                files.extent(SegmentFiles.DELETED),
-                rows.rows()),
-            SegmentPayloadIndexes.empty(),
-            entry.sorted(),
-            entry.sealed());
-
+        new Segment(entry.number(), place, layout, files, logs, entry.sorted(), entry.sealed());
     opened.isDirectorySynced = true;
     try {
       opened.load(entry);

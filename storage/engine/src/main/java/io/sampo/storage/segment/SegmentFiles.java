@@ -161,12 +161,12 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return extents.getOrDefault(name, FileLengthAndChecksums.EMPTY);
   }
 
-  public static VariableLengthRows newVariableRows(SegmentIo place, VectorField field) {
-    return VariableLengthRows.create(
-        place.disk(),
-        place.file(vectors(field)),
-        place.file(ends(field)),
-        place.vectorChunkBytes());
+  /** Creates or opens the storage of a variable-length vector field. */
+  public static VariableLengthRows variableRows(
+      SegmentIo place, AppendFile.Opener files, VectorField field) {
+    return new VariableLengthRows(
+        files.open(vectors(field), place.vectorChunkBytes()),
+        files.open(ends(field), VariableLengthRows.ENDS_CHUNK));
   }
 
   /** Returns the data file and the offsets file of a variable-length vector field. */
@@ -179,20 +179,6 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return new VariableLengthRows(
         Objects.requireNonNull(files.get(vectors(field))),
         Objects.requireNonNull(files.get(ends(field))));
-  }
-
-  /** Opens the storage of a variable-length vector field, for appending if {@code growing}. */
-  VariableLengthRows variableRows(SegmentIo place, VectorField field, boolean growing) {
-    var content = vectors(field);
-    var ends = ends(field);
-    return VariableLengthRows.open(
-        place.disk(),
-        place.file(content),
-        extent(content),
-        place.file(ends),
-        extent(ends),
-        place.vectorChunkBytes(),
-        growing);
   }
 
   /**
@@ -226,6 +212,22 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
 
     public Path file(String name) {
       return folder.resolve(name);
+    }
+
+    public AppendFile create(String name, long chunkBytes) {
+      return AppendFile.create(disk, file(name), chunkBytes);
+    }
+
+    /** Returns an opener of listed files that verifies them, for appending. */
+    AppendFile.Opener growing(SegmentFiles listed) {
+      return (name, chunkBytes) ->
+          AppendFile.open(disk, file(name), chunkBytes, listed.extent(name));
+    }
+
+    /** Returns an opener of listed files that only maps them, for reading. */
+    AppendFile.Opener sealed(SegmentFiles listed) {
+      return (name, chunkBytes) ->
+          AppendFile.openSealed(disk, file(name), chunkBytes, listed.extent(name));
     }
 
     /** Has the mapping of a deleted file end after the reads that have already found it. */

@@ -76,19 +76,18 @@ public record SegmentValidator(
 
   /** Opens the segment as sealed, without payload indexes. It counts its vectors itself. */
   public Segment open() {
-    var place = SegmentFiles.SegmentIo.offline(disk, folder(), Reservation.UNLIMITED);
+
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
     var layout =
         manifest.tombstones().contains(entry) ? Layout.TOMBSTONES : Layout.points(entry.vectors());
-    return Segment.open(place, sealed, layout);
+    return Segment.open(place(), sealed, layout);
   }
 
   /** Returns true if a row was written with per-field timestamps. Cheaper than {@link #open}. */
   public boolean hasFieldTimestamps() {
-    var path = folder().resolve(SegmentFiles.ROWS);
-    var extent = entry.files().extent(SegmentFiles.ROWS);
-    var rows = RowMetadataFile.open(disk, path, entry.vectors().size(), extent, false);
+    var files = place().sealed(entry.files());
+    var rows = new RowMetadataFile(files, SegmentFiles.ROWS, entry.vectors().size());
     try (var _ = rows.file()) {
       return IntStream.range(0, rows.rows()).anyMatch(rows::hasFieldTimestamps);
     }
@@ -96,6 +95,10 @@ public record SegmentValidator(
 
   private Path folder() {
     return SegmentFiles.folder(shard, entry.number());
+  }
+
+  private SegmentFiles.SegmentIo place() {
+    return SegmentFiles.SegmentIo.offline(disk, folder(), Reservation.UNLIMITED);
   }
 
   private void checkFiles() {

@@ -53,22 +53,12 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   /** The replacement of the in-memory index. It has the same weights, and no manifest lists it. */
   private volatile @Nullable PostingsFile spilled;
 
-  private SparseFieldStorage(VectorField field, VariableLengthRows store, Reservation memory) {
+  SparseFieldStorage(SegmentIo place, AppendFile.Opener files, VectorField field) {
     super(field);
-    this.memory = memory;
-    this.store = store;
+    memory = place.memory();
+    store = SegmentFiles.variableRows(place, files, field);
     rows = new SparseVectorRows(store);
     ended = new DeletedRowPostingCounter(this);
-  }
-
-  static SparseFieldStorage create(SegmentIo place, VectorField field) {
-    return new SparseFieldStorage(
-        field, SegmentFiles.newVariableRows(place, field), place.memory());
-  }
-
-  static SparseFieldStorage open(
-      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
-    return new SparseFieldStorage(field, files.variableRows(place, field, growing), place.memory());
   }
 
   /** Returns the counts of postings that belong to deleted rows. */

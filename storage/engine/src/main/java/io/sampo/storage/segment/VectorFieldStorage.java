@@ -38,28 +38,12 @@ public abstract sealed class VectorFieldStorage
     this.field = field;
   }
 
-  static VectorFieldStorage create(SegmentIo place, VectorField field) {
+  /** Creates or opens a vector field's data files, but not its index. */
+  static VectorFieldStorage of(SegmentIo place, AppendFile.Opener files, VectorField field) {
     return switch (field.shape()) {
-      case VectorShape.Dense(var _, var _, var multivector, var _) ->
-          multivector
-              ? MultivectorFieldStorage.create(place, field)
-              : DenseFieldStorage.create(place, field);
-      case VectorShape.Sparse _ -> SparseFieldStorage.create(place, field);
-    };
-  }
-
-  /**
-   * Opens a vector field's data files, but not its index. They are opened for appending if {@code
-   * growing} is true.
-   */
-  static VectorFieldStorage open(
-      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
-    return switch (field.shape()) {
-      case VectorShape.Dense(var _, var _, var multivector, var _) ->
-          multivector
-              ? MultivectorFieldStorage.open(place, field, files, growing)
-              : DenseFieldStorage.open(place, field, files, growing);
-      case VectorShape.Sparse _ -> SparseFieldStorage.open(place, field, files, growing);
+      case VectorShape.Dense _ when field.isPlain() -> new DenseFieldStorage(place, files, field);
+      case VectorShape.Dense _ -> new MultivectorFieldStorage(place, files, field);
+      case VectorShape.Sparse _ -> new SparseFieldStorage(place, files, field);
     };
   }
 

@@ -57,9 +57,7 @@ record SparseRewriter(
 
   private void copyRows(Map<String, AppendFile> written) {
     var from = source.rows();
-    var to =
-        RowMetadataFile.create(
-            target.disk(), target.file(SegmentFiles.ROWS), source.layout().slots().size());
+    var to = new RowMetadataFile(target::create, SegmentFiles.ROWS, source.layout().slots().size());
     written.put(SegmentFiles.ROWS, to.file());
     var batch = new WriteBuffer(4 << 10);
     for (int row = 0; row < source.rowCount(); row++) {
@@ -89,7 +87,7 @@ record SparseRewriter(
 
   private void copyVectors(VectorField field, Map<String, AppendFile> written) {
     var from = source.vectors(source.layout().slot(field));
-    VariableLengthRows to = SegmentFiles.newVariableRows(target, field);
+    VariableLengthRows to = SegmentFiles.variableRows(target, target::create, field);
     written.putAll(SegmentFiles.of(field, to));
     var content = new WriteBuffer(4 << 10);
     var ends = new WriteBuffer(4 << 10);

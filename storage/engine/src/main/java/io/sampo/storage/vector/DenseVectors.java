@@ -1,11 +1,8 @@
 package io.sampo.storage.vector;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 
 /**
  * One named dense vector of a segment: consecutive rows in one file, with zeros for points that
@@ -16,35 +13,16 @@ import java.nio.file.Path;
 public record DenseVectors(
     int dimension, DenseVectorEncoding encoding, int rowsPerChunk, AppendFile file) {
 
-  public static DenseVectors create(
-      Disk disk, Path path, int dimension, DenseVectorEncoding encoding, long chunkBytes) {
-    var rows = rowsPerChunk(encoding.bytes(dimension), chunkBytes);
-    return new DenseVectors(
-        dimension, encoding, rows, AppendFile.create(disk, path, rows * encoding.bytes(dimension)));
-  }
-
-  /** Opens a file made by {@link #create}, for appending if {@code growing}. */
-  public static DenseVectors open(
-      Disk disk,
-      Path path,
+  /** Creates or opens a file whose mappings have as many rows as fit in {@code chunkBytes}. */
+  public static DenseVectors of(
+      AppendFile.Opener files,
+      String name,
       int dimension,
       DenseVectorEncoding encoding,
-      long chunkBytes,
-      FileLengthAndChecksums extent,
-      boolean growing) {
-    var rows = rowsPerChunk(encoding.bytes(dimension), chunkBytes);
-    var chunk = rows * encoding.bytes(dimension);
-    return new DenseVectors(
-        dimension,
-        encoding,
-        rows,
-        growing
-            ? AppendFile.open(disk, path, chunk, extent)
-            : AppendFile.openSealed(disk, path, chunk, extent));
-  }
-
-  private static int rowsPerChunk(long strideBytes, long chunkBytes) {
-    return (int) Math.max(1, Math.min(chunkBytes / strideBytes, 1 << 20));
+      long chunkBytes) {
+    long strideBytes = encoding.bytes(dimension);
+    int rows = Math.clamp(chunkBytes / strideBytes, 1, 1 << 20);
+    return new DenseVectors(dimension, encoding, rows, files.open(name, rows * strideBytes));
   }
 
   public long strideBytes() {

@@ -3,11 +3,8 @@ package io.sampo.storage.vector;
 import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileLengthAndChecksums;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.Objects;
 
 /**
@@ -15,30 +12,7 @@ import java.util.Objects;
  * end offset in another. A row without a vector is empty. One writer thread, any number of readers.
  */
 public record VariableLengthRows(AppendFile content, AppendFile ends) {
-  private static final long ENDS_CHUNK = 1L << 17;
-
-  public static VariableLengthRows create(Disk disk, Path content, Path ends, long chunkBytes) {
-    return new VariableLengthRows(
-        AppendFile.create(disk, content, chunkBytes), AppendFile.create(disk, ends, ENDS_CHUNK));
-  }
-
-  /** Opens files made by {@link #create}: for appending if {@code growing}, otherwise read-only. */
-  public static VariableLengthRows open(
-      Disk disk,
-      Path content,
-      FileLengthAndChecksums bytes,
-      Path ends,
-      FileLengthAndChecksums rows,
-      long chunkBytes,
-      boolean growing) {
-    return growing
-        ? new VariableLengthRows(
-            AppendFile.open(disk, content, chunkBytes, bytes),
-            AppendFile.open(disk, ends, ENDS_CHUNK, rows))
-        : new VariableLengthRows(
-            AppendFile.openSealed(disk, content, chunkBytes, bytes),
-            AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));
-  }
+  public static final long ENDS_CHUNK = 1L << 17;
 
   /** Returns the number of rows. Writer thread only, unless the files are sealed. */
   public int count() {

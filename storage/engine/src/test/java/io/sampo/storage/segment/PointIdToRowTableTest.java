@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.io.WriteBuffer;
@@ -27,7 +28,7 @@ class PointIdToRowTableTest {
   void findsTheNewestRowAndThoseBefore() {
     for (long seed = 0; seed < 20; seed++) {
       var random = new Random(seed);
-      var rows = RowMetadataFile.create(LocalDisk.INSTANCE, folder.resolve("rows" + seed), 1);
+      var rows = new RowMetadataFile(this::create, "rows" + seed, 1);
       var table = new PointIdToRowTable(rows, random.nextInt(100));
       var newest = new HashMap<PointId, Integer>();
       var batch = new WriteBuffer(16);
@@ -76,7 +77,7 @@ class PointIdToRowTableTest {
 
   @Test
   void recordsKeepEveryMember() {
-    var rows = RowMetadataFile.create(LocalDisk.INSTANCE, folder.resolve("rows"), 100);
+    var rows = new RowMetadataFile(this::create, "rows", 100);
     var batch = new WriteBuffer(16);
     var flags = rows.newFlags();
     RowMetadataFile.setVector(flags, 0);
@@ -100,5 +101,9 @@ class PointIdToRowTableTest {
           .as("slot %d", slot)
           .isEqualTo(slot == 0 || slot == 62 || slot == 63 || slot == 99);
     }
+  }
+
+  private AppendFile create(String name, long chunkBytes) {
+    return AppendFile.create(LocalDisk.INSTANCE, folder.resolve(name), chunkBytes);
   }
 }

@@ -70,6 +70,11 @@ public final class AppendFile implements AutoCloseable {
     this.lengthBytes = lengthBytes;
   }
 
+  /** Creates or opens the files of one directory, for a class that need not know which it is. */
+  public interface Opener {
+    AppendFile open(String name, long chunkBytes);
+  }
+
   public static AppendFile create(Disk disk, Path path, long chunkBytes) {
     return new AppendFile(disk, path, chunkBytes, disk.create(path), new Checksums(), 0);
   }

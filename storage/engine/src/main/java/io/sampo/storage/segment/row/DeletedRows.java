@@ -3,11 +3,8 @@ package io.sampo.storage.segment.row;
 import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBuffer;
-import java.nio.file.Path;
 import java.util.Objects;
 
 /**
@@ -29,24 +26,13 @@ public final class DeletedRows {
   /** Number of records in the log, published to other threads. */
   private volatile int written;
 
-  private DeletedRows(AppendFile log) {
-    this.log = log;
-  }
-
-  public static DeletedRows create(Disk disk, Path path) {
-    return new DeletedRows(AppendFile.create(disk, path, CHUNK));
-  }
-
-  public static DeletedRows open(Disk disk, Path path, FileLengthAndChecksums extent, int rows) {
-    var opened = new DeletedRows(AppendFile.open(disk, path, CHUNK, extent));
-
-    for (int index = 0; index < extent.lengthBytes() / RECORD; index++) {
-      opened.deletedBy.set(
-          Objects.checkIndex(opened.deletedRow(index), rows), opened.deletingOperation(index));
-      opened.count++;
+  /** Creates the log, or opens and reads that of a segment with this many rows. */
+  public DeletedRows(AppendFile.Opener files, String name, int rows) {
+    log = files.open(name, CHUNK);
+    for (; count < log.lengthBytes() / RECORD; count++) {
+      deletedBy.set(Objects.checkIndex(deletedRow(count), rows), deletingOperation(count));
     }
-    opened.written = opened.count;
-    return opened;
+    written = count;
   }
 
   public AppendFile file() {

@@ -2,15 +2,13 @@ package io.sampo.storage.segment.row;
 
 import static io.sampo.storage.io.LittleEndian.LONG;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Payload;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -23,16 +21,8 @@ public record PayloadFile(AppendFile file) {
   private static final int HEADER = 8;
   private static final long CHUNK = 16L << 20;
 
-  public static PayloadFile create(Disk disk, Path path) {
-    return new PayloadFile(AppendFile.create(disk, path, CHUNK));
-  }
-
-  public static PayloadFile open(
-      Disk disk, Path path, FileLengthAndChecksums extent, boolean growing) {
-    return new PayloadFile(
-        growing
-            ? AppendFile.open(disk, path, CHUNK, extent)
-            : AppendFile.openSealed(disk, path, CHUNK, extent));
+  public PayloadFile(AppendFile.Opener files, String name) {
+    this(files.open(name, CHUNK));
   }
 
   /** Returns the size in bytes of a payload plus its encoded per-field write timestamps. */
@@ -74,9 +64,7 @@ public record PayloadFile(AppendFile file) {
     Objects.checkFromIndexSize(offsetBytes + HEADER, length, file.lengthBytes());
     var bytes = new byte[length];
     file.read(offsetBytes + HEADER, bytes);
-    var crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    var expected = (crc.getValue() & 0xFFFF_FFFFL) << Integer.SIZE | length;
+    var expected = (long) Crc32c.of(bytes) << Integer.SIZE | length;
     if (header(offsetBytes) != expected) {
       throw StorageException.corrupt(file.path(), offsetBytes, "a payload's checksum differs");
     }

@@ -4,15 +4,12 @@ import static io.sampo.storage.io.LittleEndian.INT;
 import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.Arrays;
 
 /// A segment's row metadata: one fixed-size, little-endian record per row. One writer thread, any
@@ -42,24 +39,11 @@ public final class RowMetadataFile {
   private final int flagWords;
   private final int strideBytes;
 
-  private RowMetadataFile(AppendFile file, int slots) {
-    this.file = file;
-    this.flagWords = flagWords(slots);
-    this.strideBytes = strideBytes(slots);
-  }
-
-  public static RowMetadataFile create(Disk disk, Path path, int slots) {
-    return new RowMetadataFile(AppendFile.create(disk, path, chunkBytes(slots)), slots);
-  }
-
-  public static RowMetadataFile open(
-      Disk disk, Path path, int slots, FileLengthAndChecksums extent, boolean growing) {
-    var chunk = chunkBytes(slots);
-    return new RowMetadataFile(
-        growing
-            ? AppendFile.open(disk, path, chunk, extent)
-            : AppendFile.openSealed(disk, path, chunk, extent),
-        slots);
+  /** Creates or opens the file of a segment with {@code slots} vector fields. */
+  public RowMetadataFile(AppendFile.Opener files, String name, int slots) {
+    flagWords = flagWords(slots);
+    strideBytes = strideBytes(slots);
+    file = files.open(name, (long) ROWS_PER_CHUNK * strideBytes);
   }
 
   private static int flagWords(int slots) {
@@ -69,10 +53,6 @@ public final class RowMetadataFile {
   /** Returns the bytes per row record in a segment with {@code slots} vector fields. */
   public static int strideBytes(int slots) {
     return FLAGS + flagWords(slots) * Long.BYTES;
-  }
-
-  private static long chunkBytes(int slots) {
-    return (long) ROWS_PER_CHUNK * strideBytes(slots);
   }
 
   public AppendFile file() {

@@ -37,7 +37,9 @@ class InvertedIndexTest {
   private SparseVectorRows rows() {
     var disk = LocalDisk.INSTANCE;
     var store =
-        VariableLengthRows.create(disk, folder.resolve("vectors"), folder.resolve("ends"), 4096);
+        new VariableLengthRows(
+            AppendFile.create(disk, folder.resolve("vectors"), 4096),
+            AppendFile.create(disk, folder.resolve("ends"), VariableLengthRows.ENDS_CHUNK));
     var content = new WriteBuffer(1);
     var ends = new WriteBuffer(1);
     for (int row = 0; row < ROWS; row++) {
