@@ -38,8 +38,7 @@ final class InlineCopier {
   private static List<InlineCopy> eligible(SegmentView view) {
     var copies = new ArrayList<InlineCopy>();
     var indexing = view.indexing();
-    for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
-      var vectors = view.segment().vectors(slot);
+    for (var vectors : view.segment().vectors()) {
       var graph = vectors.graph();
       if (graph != null
           && vectors instanceof DenseFieldStorage
@@ -66,8 +65,8 @@ final class InlineCopier {
   }
 
   private static void dropExcept(Segment segment, List<?> wanted) {
-    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
-      var graph = segment.vectors(slot).graph();
+    for (var vectors : segment.vectors()) {
+      var graph = vectors.graph();
       if (graph != null && !wanted.contains(graph.inlineCopy())) {
         var memory = graph.inlineCopy().memory();
         graph.inlineCopy().drop();

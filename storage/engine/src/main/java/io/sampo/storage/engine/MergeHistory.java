@@ -89,8 +89,7 @@ final class MergeHistory {
     boolean outdated = segment.needsRebuild();
     boolean hasGraph = false;
     var indexing = view.indexing().of(segment);
-    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
-      var vectors = segment.vectors(slot);
+    for (var vectors : segment.vectors()) {
       dropped += view.schema().find(vectors.field().number()) == null ? vectors.bytes() : 0;
       outdated |= vectors.isOutdated(indexing);
       outdated |=

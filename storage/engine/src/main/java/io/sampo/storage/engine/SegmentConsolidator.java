@@ -89,8 +89,7 @@ final class SegmentConsolidator {
     var liveBytes = new HashMap<Integer, Long>();
     var indexed = new HashSet<Integer>();
     for (var view : views) {
-      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
-        var vectors = view.segment().vectors(slot);
+      for (var vectors : view.segment().vectors()) {
         int field = vectors.field().number();
         liveBytes.merge(
             field, vectors.bytes() * view.live() / Math.max(1, view.bound()), Long::sum);

@@ -87,8 +87,7 @@ final class SegmentPageCachePolicy {
   static List<MappedPart> parts(Segment segment, VectorIndexPolicy indexing) {
     var parts = new ArrayList<MappedPart>();
     var rows = Mode.READ_AHEAD;
-    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
-      var vectors = segment.vectors(slot);
+    for (var vectors : segment.vectors()) {
       parts.addAll(vectorParts(vectors, indexing));
       parts.addAll(indexParts(vectors, indexing));
       for (var graph : vectors.graphs()) {
@@ -193,10 +192,10 @@ final class SegmentPageCachePolicy {
    */
   static void release(List<Segment> segments, VectorIndexPolicy indexing) {
     for (var segment : segments) {
-      for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
-        var field = segment.layout().slots().get(slot);
+      for (var vectors : segment.vectors()) {
+        var field = vectors.field();
         if (ofIndex(indexing, field) == Mode.PINNED || ofCompact(indexing, field) == Mode.PINNED) {
-          for (var file : segment.vectors(slot).indexFiles().values()) {
+          for (var file : vectors.indexFiles().values()) {
             PageCacheControl.reset(file.whole());
           }
         }

@@ -60,8 +60,7 @@ public final class ShardMemoryUsageCollector {
   private void segment(SegmentView view) {
     var segment = view.segment();
     var others = new HashSet<>(segment.files().values());
-    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
-      var vectors = segment.vectors(slot);
+    for (var vectors : segment.vectors()) {
       vectors(vectors, view.indexing(), segment.cache().level());
       others.removeAll(vectors.rowFiles().values());
       others.removeAll(vectors.indexFiles().values());

@@ -319,8 +319,8 @@ final class ShardOptimizer {
   private static long scans(List<SegmentView> views) {
     long most = 0;
     for (var view : views) {
-      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
-        if (view.segment().vectors(slot) instanceof DenseFieldStorage dense
+      for (var vectors : view.segment().vectors()) {
+        if (vectors instanceof DenseFieldStorage dense
             && dense.unindexedBytes(view.indexing()) > 0) {
           most = Math.max(most, dense.codes().searches());
         }

@@ -97,7 +97,8 @@ final class ShardWriter {
     memory.force(ShardHeapOverhead.SHARD_BYTES);
     indexes = new ShardPayloadIndexManager(folder, settings.memory(), memory, tally);
     points = new WritableSegmentSet(this::newAppendable, settings.sealBytes(), tally);
-    tombstones = new WritableSegmentSet(() -> newSegment(true), settings.sealBytes(), tally);
+    tombstones =
+        new WritableSegmentSet(() -> newSegment(Layout.TOMBSTONES), settings.sealBytes(), tally);
   }
 
   static ShardWriter create(
@@ -136,14 +137,10 @@ final class ShardWriter {
   private void reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
     var segment = Segment.open(place(entry.number()), entry, layout);
     segment.markChecked(); // when it was written, or by the ShardUpgrader
-    group.restore(List.of(segment));
+    group.restore(segment);
   }
 
   /** Creates a segment without payload indexes. */
-  private Segment newSegment(boolean ofTombstones) {
-    return newSegment(ofTombstones ? Layout.TOMBSTONES : Layout.points(schema.fields()));
-  }
-
   private Segment newSegment(Layout layout) {
     var number = nextSegment++;
     return Segment.create(number, place(number), layout);
@@ -154,7 +151,7 @@ final class ShardWriter {
    * new points once it exceeds the indexing threshold.
    */
   private Segment newAppendable() {
-    var segment = newSegment(false);
+    var segment = newSegment(Layout.points(schema.fields()));
     indexes.addTo(segment);
     segment.seen().limit(PointsHiddenUntilIndexed.limits(indexing, segment.layout()));
     return segment;
@@ -251,15 +248,12 @@ final class ShardWriter {
 
   /** Appends each segment's buffered deletions to its log, as the last step of an operation. */
   void writeDeletions() {
-    points.writeDeletions();
-    tombstones.writeDeletions();
+    segments().forEach(segment -> segment.deleted().write());
   }
 
   /** Checks the structure of what has been written since the last call. */
   void checkWritten() {
-    for (var group : groups()) {
-      group.segments().forEach(Segment::checkWritten);
-    }
+    segments().forEach(Segment::checkWritten);
   }
 
   VectorRepairer repairs() {
@@ -389,7 +383,8 @@ final class ShardWriter {
         task.reason() == MergeTask.Reason.PAYLOADS
             && first.seen().deferred() == 0
             && first.seen().visibleSupersededCount() == 0;
-    var output = preservesRowNumbers ? newSegment(first.layout()) : newSegment(group == tombstones);
+    var current = group == tombstones ? Layout.TOMBSTONES : Layout.points(schema.fields());
+    var output = newSegment(preservesRowNumbers ? first.layout() : current);
     return new SegmentMerger(group, output, sources, operation, purgedKeys(), preservesRowNumbers);
   }
 

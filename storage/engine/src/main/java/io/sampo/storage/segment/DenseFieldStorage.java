@@ -1,7 +1,5 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.IndexCheck;
@@ -13,7 +11,6 @@ import io.sampo.storage.segment.scoring.VectorBatchScorer;
 import io.sampo.storage.vector.DenseVectors;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
-import java.util.List;
 import java.util.Map;
 
 /** Stores one named dense vector of a segment contiguously, with its graph or quantized codes. */
@@ -106,27 +103,12 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  public Map<String, AppendFile> indexFiles() {
-    return graphs.files();
-  }
-
-  @Override
-  void dropIndex() {
-    graphs.drop();
-  }
-
-  @Override
   void openIndex(SegmentIo place, SegmentFiles files) {
-    graphs.open(place, files, sealed());
+    openGraphs(place, files, sealed());
   }
 
   @Override
-  IndexCheck buildIndex(
-      SegmentIo place,
-      VectorIndexPolicy indexing,
-      int[] rowsWithVector,
-      List<SegmentMergeInputGraph> known,
-      GraphBuildParallelLoop workers) {
-    return graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
+  IndexCheck buildIndex(IndexBuild build) {
+    return buildGraphs(build, sealed());
   }
 }

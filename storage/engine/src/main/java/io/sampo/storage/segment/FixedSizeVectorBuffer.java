@@ -48,9 +48,6 @@ final class FixedSizeVectorBuffer extends VectorWriteBuffer {
   }
 
   @Override
-  void afterRow() {}
-
-  @Override
   void append() {
     var bytes = content().content();
     int from = 0;
@@ -61,10 +58,7 @@ final class FixedSizeVectorBuffer extends VectorWriteBuffer {
     }
     file.append(bytes.position(from));
     file.appendHole(missingBytes());
-  }
 
-  @Override
-  void afterClear() {
     holes.clear();
     holeBytes = 0;
   }

@@ -1,7 +1,6 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBuffer;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +141,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   @Override
   public Map<String, AppendFile> indexFiles() {
-    var files = new HashMap<>(graphs.files());
+    var files = new HashMap<>(super.indexFiles());
     var file = means;
     if (file != null) {
       files.put(SegmentFiles.means(field()), file);
@@ -165,7 +163,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   @Override
   void dropIndex() {
-    graphs.drop();
+    super.dropIndex();
     quantized = null;
     means = null;
   }
@@ -176,7 +174,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     if (files.extents().containsKey(name)) {
       var file = place.sealed(files).open(name, place.vectorChunkBytes());
       means = file;
-      graphs.open(place, files, rows(file));
+      openGraphs(place, files, rows(file));
       if (graph() != null && files.extents().containsKey(SegmentFiles.quantized(field()))) {
         openQuantized(place, files);
       }
@@ -184,21 +182,18 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  IndexCheck buildIndex(
-      SegmentIo place,
-      VectorIndexPolicy indexing,
-      int[] rows,
-      List<SegmentMergeInputGraph> known,
-      GraphBuildParallelLoop workers) {
+  IndexCheck buildIndex(IndexBuild build) {
+    var place = build.place();
+    var indexing = build.indexing();
     if (indexing.graphFor(field(), bytes()) == null) {
       return IndexCheck.NONE;
     }
     var file = place.create(SegmentFiles.means(field()), place.vectorChunkBytes());
     means = file;
-    writeMeans(file, workers);
-    var check = graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
+    writeMeans(file, build.workers());
+    var check = buildGraphs(build, rows(file));
     if (graph() != null && bits(indexing) > 0) {
-      quantize(place, bits(indexing), workers);
+      quantize(place, bits(indexing), build.workers());
     }
     return check;
   }
@@ -253,8 +248,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
       for (int row = from; row < Math.min(store.count(), from + BATCH); row++) {
         batch.putFloats(mean(row));
       }
-      file.append(batch.content());
-      batch.clear();
+      batch.drainTo(file);
     }
     file.seal();
   }

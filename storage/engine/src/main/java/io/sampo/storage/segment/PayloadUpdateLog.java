@@ -141,12 +141,9 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
     /** Appends the batch to the files and empties it. */
     void write(UsageCounter tally) {
       tally.payloadsWritten(newPayloads.position());
-      payloads.file().append(newPayloads.content());
-      keys.append(newKeys.content());
-      records.append(newRecords.content());
-      newPayloads.clear();
-      newKeys.clear();
-      newRecords.clear();
+      newPayloads.drainTo(payloads.file());
+      newKeys.drainTo(keys);
+      newRecords.drainTo(records);
     }
   }
 }

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -72,7 +73,7 @@ public final class Segment {
   private final AtomicLong footprintBytes = new AtomicLong();
   private final AtomicLong idTableBytes = new AtomicLong();
   private volatile boolean isReleased;
-  private volatile @Nullable Map<ExpiredRows.Use, ExpiredRows> expired;
+  private final Map<ExpiredRows.Use, ExpiredRows> expired = new ConcurrentHashMap<>();
   private int rowCount;
   private @Nullable SegmentChecker checker;
 
@@ -304,20 +305,7 @@ public final class Segment {
 
   /** Returns the finder of expired rows. Only a collection with expiry ever creates one. */
   ExpiredRows expired(ExpiredRows.Use use) {
-    var finders = expired;
-    return Objects.requireNonNull((finders == null ? createExpired() : finders).get(use));
-  }
-
-  private synchronized Map<ExpiredRows.Use, ExpiredRows> createExpired() {
-    var finders = expired;
-    if (finders == null) {
-      finders =
-          Map.of(
-              ExpiredRows.Use.READS, new ExpiredRows(this),
-              ExpiredRows.Use.DELETION, new ExpiredRows(this));
-      expired = finders;
-    }
-    return finders;
+    return expired.computeIfAbsent(use, _ -> new ExpiredRows(this));
   }
 
   /** Charges heap that lives as long as this segment to the budget. Thread-safe. */
@@ -337,6 +325,11 @@ public final class Segment {
     return payloads;
   }
 
+  /** Returns the storage of each vector field, in slot order. */
+  public List<VectorFieldStorage> vectors() {
+    return vectors;
+  }
+
   public VectorFieldStorage vectors(int slot) {
     return vectors.get(slot);
   }
@@ -354,15 +347,10 @@ public final class Segment {
     var sum = IndexCheck.NONE;
     for (int slot = 0; slot < vectors.size(); slot++) {
       var field = layout.slots().get(slot);
-      sum =
-          sum.plus(
-              vectors(slot)
-                  .buildIndex(
-                      place,
-                      indexing.of(this),
-                      rowsWith(slot, rowCount),
-                      known.apply(field),
-                      workers));
+      var build =
+          new VectorFieldStorage.IndexBuild(
+              place, indexing.of(this), rowsWith(slot, rowCount), known.apply(field), workers);
+      sum = sum.plus(vectors(slot).buildIndex(build));
     }
     return sum;
   }

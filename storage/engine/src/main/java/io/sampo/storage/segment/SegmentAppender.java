@@ -120,8 +120,8 @@ public final class SegmentAppender {
       tally.vectorsWritten(vector.write(segment.rowCount()));
     }
     tally.payloadsWritten(payloads.position());
-    segment.payloads().file().append(payloads.content());
-    segment.rows().file().append(rows.content());
+    payloads.drainTo(segment.payloads().file());
+    rows.drainTo(segment.rows().file());
     var indexes = segment.indexes();
     var row = segment.rowCount();
 
@@ -134,15 +134,6 @@ public final class SegmentAppender {
       row++;
     }
     segment.rowCount(row);
-    clear();
-  }
-
-  private void clear() {
-    rows.clear();
-    payloads.clear();
     pending.clear();
-    for (var vector : vectors) {
-      vector.clear();
-    }
   }
 }

@@ -102,8 +102,7 @@ public final class SegmentChecker {
   /** Checks the graphs and inverted indexes. An error names the file, which can be rebuilt. */
   public void checkVectorIndexes() {
     int rows = segment.rowCount();
-    for (int slot = 0; slot < counts.size(); slot++) {
-      var vectors = segment.vectors(slot);
+    for (var vectors : segment.vectors()) {
       for (var graph : vectors.graphs()) {
         attempt(
             graph.file().path(),

@@ -1,7 +1,5 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.index.sparse.AppendableSparseIndex;
 import io.sampo.storage.index.sparse.InvertedIndex;
 import io.sampo.storage.index.sparse.PostingsFile;
@@ -18,7 +16,6 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.SparseVectorRows;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.lang.foreign.MemorySegment;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -219,17 +216,13 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
-  IndexCheck buildIndex(
-      SegmentIo place,
-      VectorIndexPolicy indexing,
-      int[] rowsWithVector,
-      List<SegmentMergeInputGraph> known,
-      GraphBuildParallelLoop workers) {
-    if (rowsWithVector.length > 0) {
-      var encoding = indexing.sparseWeights(field());
-      var path = place.file(SegmentFiles.postings(field(), encoding));
-      int bound = rowsWithVector[rowsWithVector.length - 1] + 1;
-      file = PostingsWriter.write(place.disk(), path, rows, bound, encoding, memory);
+  IndexCheck buildIndex(IndexBuild build) {
+    var members = build.members();
+    if (members.length > 0) {
+      var encoding = build.indexing().sparseWeights(field());
+      var path = build.place().file(SegmentFiles.postings(field(), encoding));
+      int bound = members[members.length - 1] + 1;
+      file = PostingsWriter.write(build.place().disk(), path, rows, bound, encoding, memory);
     }
     return IndexCheck.NONE;
   }

@@ -16,9 +16,6 @@ final class VariableSizeVectorBuffer extends VectorWriteBuffer {
   }
 
   @Override
-  void beforeVector() {}
-
-  @Override
   void afterRow() {
     ends.putLong(store.content().lengthBytes() + content().position());
   }
@@ -26,11 +23,6 @@ final class VariableSizeVectorBuffer extends VectorWriteBuffer {
   @Override
   void append() {
     store.content().append(content().content());
-    store.ends().append(ends.content());
-  }
-
-  @Override
-  void afterClear() {
-    ends.clear();
+    ends.drainTo(store.ends());
   }
 }

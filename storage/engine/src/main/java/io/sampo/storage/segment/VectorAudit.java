@@ -33,7 +33,7 @@ public final class VectorAudit {
         vectors.graphs().forEach(GraphIndex::markUnreliable);
         sum = sum.plus(IndexCheck.FAILED);
       } else if (vectors instanceof GraphIndexedFieldStorage indexed) {
-        sum = sum.plus(indexed.graphs.check(view, rows, workers));
+        sum = sum.plus(indexed.checkGraphs(view, rows, workers));
       }
     }
     segment.forgetVerified();

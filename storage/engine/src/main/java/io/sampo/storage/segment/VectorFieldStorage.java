@@ -163,18 +163,24 @@ public abstract sealed class VectorFieldStorage
   abstract void openIndex(SegmentIo place, SegmentFiles files);
 
   /**
-   * Builds and checks the index of a sealed segment that is not yet published.
+   * The inputs of an index build.
    *
-   * @param rows the rows that have the vector
+   * @param members the rows that have the vector
    * @param known the source segments' graphs, whose links may be reused
-   * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
-  abstract IndexCheck buildIndex(
+  record IndexBuild(
       SegmentIo place,
       VectorIndexPolicy indexing,
-      int[] rows,
+      int[] members,
       List<SegmentMergeInputGraph> known,
-      GraphBuildParallelLoop workers);
+      GraphBuildParallelLoop workers) {}
+
+  /**
+   * Builds and checks the index of a sealed segment that is not yet published.
+   *
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
+   */
+  abstract IndexCheck buildIndex(IndexBuild build);
 
   /**
    * Returns the size of the vectors that await an on-disk index. Returns 0 if they already have one

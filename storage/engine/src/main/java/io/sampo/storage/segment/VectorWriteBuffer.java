@@ -66,30 +66,25 @@ abstract class VectorWriteBuffer {
     afterRow();
   }
 
-  /** Appends the batch, starting at row {@code first}, and returns the vector bytes written. */
+  /** Writes and empties the batch, which starts at row {@code first}. Returns the vector bytes. */
   final long write(int first) {
     var bytes = content.position();
     append();
     slot.added(vectors, firstMissing == Integer.MAX_VALUE ? firstMissing : first + firstMissing);
-    return bytes;
-  }
 
-  final void clear() {
     content.clear();
     rows = 0;
     vectors = 0;
     firstMissing = Integer.MAX_VALUE;
-    afterClear();
+    return bytes;
   }
 
   /** Called before a vector is buffered. Fixed-size formats zero-fill earlier rows without one. */
-  abstract void beforeVector();
+  void beforeVector() {}
 
   /** Records the end of a row, whether or not it has a vector. */
-  abstract void afterRow();
+  void afterRow() {}
 
-  /** Appends the buffered bytes to the files. */
+  /** Appends the buffered bytes to the files, and forgets what this format has added to them. */
   abstract void append();
-
-  abstract void afterClear();
 }

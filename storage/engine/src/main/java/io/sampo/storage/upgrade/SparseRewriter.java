@@ -106,8 +106,7 @@ record SparseRewriter(
 
   private void appendIfDue(WriteBuffer batch, AppendFile file, int row) {
     if (batch.position() >= BATCH_BYTES || row == source.rowCount() - 1) {
-      file.append(batch.content());
-      batch.clear();
+      batch.drainTo(file);
     }
   }
 }

@@ -34,6 +34,12 @@ public final class WriteBuffer {
     position = 0;
   }
 
+  /** Appends the content to a file, and empties the buffer. */
+  public void drainTo(AppendFile file) {
+    file.append(content());
+    clear();
+  }
+
   private void ensure(long moreBytes) {
     var needed = position + moreBytes;
     if (needed > memory.byteSize()) {

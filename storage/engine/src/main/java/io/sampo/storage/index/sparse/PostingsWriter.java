@@ -179,8 +179,7 @@ public final class PostingsWriter {
         begin += encoding.listBytes(counts.count(place));
         dimensions++;
         if (directory.position() >= DIRECTORY_BUFFER_BYTES) {
-          file.append(directory.content());
-          directory.clear();
+          directory.drainTo(file);
         }
       }
     }

@@ -64,8 +64,7 @@ public final class DeletedRows {
   /** Appends the buffered deletions to the log. */
   public void write() {
     if (!batch.isEmpty()) {
-      log.append(batch.content());
-      batch.clear();
+      batch.drainTo(log);
       written = count;
     }
   }

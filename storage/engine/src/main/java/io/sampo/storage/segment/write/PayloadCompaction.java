@@ -101,10 +101,8 @@ public final class PayloadCompaction {
           throw new CancellationException("the payload rewrite was cancelled");
         }
         tally.payloadsWritten(payloads.position());
-        to.payloads().file().append(payloads.content());
-        to.rows().file().append(rows.content());
-        payloads.clear();
-        rows.clear();
+        payloads.drainTo(to.payloads().file());
+        rows.drainTo(to.rows().file());
       }
     }
   }

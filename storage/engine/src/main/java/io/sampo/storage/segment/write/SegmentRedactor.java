@@ -198,8 +198,7 @@ public final class SegmentRedactor {
             var bytes = bytesOfRow.apply(row);
             batch.putBytes(bytes, 0, bytes.byteSize());
             if (batch.position() >= BATCH_BYTES) {
-              file.append(batch.content());
-              batch.clear();
+              batch.drainTo(file);
             }
           }
           file.append(batch.content());

@@ -67,13 +67,11 @@ public final class WritableSegmentSet {
     return deferral;
   }
 
-  public void restore(List<Segment> segments) {
-    for (var segment : segments) {
-      if (segment.isSealed()) {
-        sealed.add(segment);
-      } else {
-        appender = new SegmentAppender(segment, tally);
-      }
+  public void restore(Segment segment) {
+    if (segment.isSealed()) {
+      sealed.add(segment);
+    } else {
+      appender = new SegmentAppender(segment, tally);
     }
   }
 
@@ -98,12 +96,7 @@ public final class WritableSegmentSet {
 
   /** Returns true if none of these segments has a live row. Ignores rows in the write buffer. */
   public boolean isEmpty() {
-    for (var segment : sealed) {
-      if (segment.liveCount() > 0) {
-        return false;
-      }
-    }
-    return appender == null || appender.segment().liveCount() == 0;
+    return segments().stream().allMatch(segment -> segment.liveCount() == 0);
   }
 
   /** Returns the id's live row, or {@code null}. Ignores buffered rows. */
@@ -219,16 +212,6 @@ public final class WritableSegmentSet {
       row.segment().deleted().end(row.row(), operation);
     }
     return isAlive;
-  }
-
-  /** Appends each segment's buffered deletions to its log, as the last step of an operation. */
-  public void writeDeletions() {
-    for (var segment : sealed) {
-      segment.deleted().write();
-    }
-    if (appender != null) {
-      appender.segment().deleted().write();
-    }
   }
 
   /** Frees the batch buffers, which have grown to the largest batch. Call between operations. */
