@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ final class RunningMerge {
 
   private static final Duration PAUSE_POLL = Duration.ofMillis(50);
 
-  private final ReentrantLock writing;
+  private final ShardState state;
   private final ShardWriter writer;
   private final EngineSettings settings;
   private final ShardOptimizer.Owner owner;
@@ -75,19 +74,18 @@ final class RunningMerge {
    * @param lacksSpace returns true once the merge must give its disk space to others
    */
   RunningMerge(
-      ReentrantLock writing,
-      ShardWriter writer,
+      ShardState state,
       EngineSettings settings,
       ShardOptimizer.Owner owner,
       WritableSegmentSet group,
       MergeTask task,
       BooleanSupplier lacksSpace) {
-    this.writing = writing;
-    this.writer = writer;
+    this.state = state;
+    writer = state.writer();
     this.settings = settings;
     this.owner = owner;
     this.lacksSpace = lacksSpace;
-    var view = owner.view();
+    var view = state.view();
     var sizes =
         MergeHistory.sizes(
             group == writer.points() ? view.segments() : view.tombstones(), task.segments());
@@ -134,12 +132,7 @@ final class RunningMerge {
 
   /** Returns false if a reset of the shard has deleted the sources. */
   boolean hasSources() {
-    writing.lock();
-    try {
-      return merger.group().contains(merger.sources());
-    } finally {
-      writing.unlock();
-    }
+    return state.callLocked(() -> merger.group().contains(merger.sources()));
   }
 
   /**
@@ -151,7 +144,7 @@ final class RunningMerge {
    * @throws StorageException if a source is damaged, or the output cannot be written
    */
   boolean run(LinkLender.Finder lenders) {
-    try (var _ = owner.view().tryKeep();
+    try (var _ = state.view().tryKeep();
         var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
       if (!hasSources()) { // so the view that is kept does not have them
         return false;
@@ -234,9 +227,9 @@ final class RunningMerge {
   private boolean replace() {
     while (catchUp()) {
       Map<JsonPath, FieldSchema> schemas;
-      writing.lock();
+      state.lock().lock();
       try {
-        if (isOver() || owner.hasFailed()) {
+        if (isOver() || state.hasFailed()) {
           return false;
         }
         schemas = writer.schemas(merger);
@@ -248,7 +241,7 @@ final class RunningMerge {
           return isReplaced;
         }
       } finally {
-        writing.unlock();
+        state.lock().unlock();
       }
       // Payload indexes were created or dropped during the merge. Building them is too slow for
       // the lock.

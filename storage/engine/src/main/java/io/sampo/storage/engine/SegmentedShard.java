@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -134,8 +135,7 @@ public final class SegmentedShard implements ShardEngine {
     backlog = new IndexBacklog(state, settings.memory(), this::reportIfDamaged);
     applier = new OperationApplier(writer, backlog);
     optimizer =
-        new ShardOptimizer(
-            state.lock(), writer, settings, thresholds(config), lenders, new OptimizerOwner());
+        new ShardOptimizer(state, settings, thresholds(config), lenders, new OptimizerOwner());
     damageHandler = new ShardDamageHandler(state, settings, optimizer, this::retryIndexes);
     committer = new ShardCommitter(state, flusher, optimizer, damageHandler);
     cache = new ShardCacheClient(settings, state, this::retryIndexes);
@@ -164,15 +164,15 @@ public final class SegmentedShard implements ShardEngine {
       shard.retryIndexes();
       shard.configure(config);
       shard.state.segments().forEach(Segment::forgetVerified);
-      if (shard.findBackfill().isPresent()) {
-        shard.readInBackground(() -> shard.findBackfill().ifPresent(Runnable::run));
+      if (!shard.findLackingChecksums().isEmpty()) {
+        shard.readInBackground(() -> shard.findLackingChecksums().forEach(AppendFile::verify));
       }
     }
     return shard;
   }
 
-  private Optional<SectorChecksumBackfill> findBackfill() {
-    return SectorChecksumBackfill.of(state.segments());
+  private List<AppendFile> findLackingChecksums() {
+    return ShardIntegrityChecker.lackingSectorChecksums(state.segments());
   }
 
   /** Has the sealed segments of a shard that has just been opened loaded in the background. */
@@ -650,15 +650,6 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   private final class OptimizerOwner implements ShardOptimizer.Owner {
-    @Override
-    public boolean hasFailed() {
-      return state.hasFailed();
-    }
-
-    @Override
-    public ShardSearcher view() {
-      return state.view();
-    }
 
     @Override
     public void mergeFailed(StorageException failure) {

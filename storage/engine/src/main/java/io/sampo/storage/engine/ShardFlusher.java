@@ -58,19 +58,14 @@ final class ShardFlusher {
   CompletableFuture<Long> start(
       Manifest manifest, List<Segment> segments, List<Segment> retired, Owner owner) {
     var cleanups = indexFileCleanups(manifest, segments);
-    last =
-        last.handleAsync(
-            (_, _) -> {
-              claimRoom();
-              forceOrReport(segments, owner);
-              replace(manifest);
-              cleanups.forEach(Runnable::run);
-              retired.forEach(Segment::delete);
-              owner.flushed(retired);
-              return manifest.logged();
-            },
-            settings.flush());
-    return last;
+    return enqueue(() -> {
+      claimRoom();
+      forceOrReport(segments, owner);
+      replace(manifest);
+      cleanups.forEach(Runnable::run);
+      retired.forEach(Segment::delete);
+      owner.flushed(retired);
+    });
   }
 
   /**
@@ -95,28 +90,29 @@ final class ShardFlusher {
    * descriptor that is opened after another has received it.
    */
   CompletableFuture<Long> link(Manifest manifest, List<Segment> segments, Path into, Owner owner) {
-    last =
-        last.handleAsync(
-            (_, _) -> {
-              claimRoom();
-              forceOrReport(segments, owner);
-              HardLinkSnapshot.link(folder, manifest, into);
-              return durable.logged();
-            },
-            settings.flush());
-    return last;
+    return enqueue(() -> {
+      claimRoom();
+      forceOrReport(segments, owner);
+      HardLinkSnapshot.link(folder, manifest, into);
+    });
   }
 
   /** Writes the durable manifest again, since its file is damaged. Call under the shard's lock. */
   void rewriteManifest(StorageException damage) {
     LOG.warn("Rewriting a manifest from memory: {}", damage.getMessage());
+    var _ = enqueue(() -> replace(durable));
+  }
+
+  /** Runs a task after the earlier ones, and returns the WAL position that is durable then. */
+  private CompletableFuture<Long> enqueue(Runnable task) {
     last =
         last.handleAsync(
             (_, _) -> {
-              replace(durable);
+              task.run();
               return durable.logged();
             },
             settings.flush());
+    return last;
   }
 
   /** Callbacks to the shard about the outcome of a flush. */

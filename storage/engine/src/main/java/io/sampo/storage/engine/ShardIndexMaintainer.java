@@ -4,10 +4,8 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.write.WritableSegmentSet;
-import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /**
  * Runs the upkeep of an open shard's id and payload indexes, in at most one background task.
@@ -24,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <p>The spiller also runs by itself when the node is short of memory, and ends with step 4.
  */
-final class ShardIndexMaintainer implements ShardSpiller.Owner {
+final class ShardIndexMaintainer {
   private final ShardState state;
   private final ShardWriter writer;
   private final EngineSettings settings;
@@ -53,7 +51,7 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
     this.cache = cache;
     writer = state.writer();
     files = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
-    spiller = new ShardSpiller(state.lock(), settings, this);
+    spiller = new ShardSpiller(state, settings, damageHandler, this::seal, this::finishRun);
   }
 
   void enableSpilling() {
@@ -147,36 +145,13 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
     });
   }
 
-  /** Includes retired segments, which hold their memory until the next flush. */
-  @Override
-  public List<Segment> segments() {
-    var retired =
-        writer.retired().stream().filter(segment -> state.isServing() && segment.isSealed());
-    return Stream.concat(state.segments(), retired).toList();
-  }
-
-  @Override
-  public boolean isClosed() {
-    return state.isClosed();
-  }
-
-  @Override
-  public void seal(Segment segment) {
+  /** Seals a segment if it is still appendable. */
+  private void seal(Segment segment) {
     for (var group : writer.groups()) {
       if (!segment.isSealed() && group.segments().contains(segment)) {
         sealAppendable(group);
       }
     }
-  }
-
-  @Override
-  public void spilled() {
-    finishRun();
-  }
-
-  @Override
-  public void spillFailed(StorageException failure) {
-    damageHandler.report(failure);
   }
 
   void close() {

@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
@@ -10,9 +11,12 @@ import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentValidator;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +30,11 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
   static final String MARKER = "damaged";
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardIntegrityChecker.class);
+
+  /**
+   * Limits what is read through the page cache. Further files wait for their first use or scrub.
+   */
+  private static final long MAX_BACKFILL_BYTES = 256L << 20;
 
   /**
    * Verifies the checksums of the selected sealed files before a merge, even if they were verified
@@ -49,6 +58,29 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
         .filter(file -> names.test(file.getKey()))
         .flatMap(file -> file.getValue().verifier().stream())
         .toList();
+  }
+
+  /**
+   * Selects the files whose verification computes the sector checksums that a shard lacks, because
+   * it is a copy or comes from an earlier release. The smallest come first, since they describe the
+   * others.
+   */
+  static List<AppendFile> lackingSectorChecksums(Stream<Segment> segments) {
+    var lacking =
+        segments
+            .flatMap(segment -> segment.files().values().stream())
+            .filter(AppendFile::lacksSectorChecksums)
+            .sorted(Comparator.comparingLong(AppendFile::lengthBytes))
+            .toList();
+    var selected = new ArrayList<AppendFile>();
+    long bytes = 0;
+    for (var file : lacking) {
+      bytes += file.lengthBytes();
+      if (bytes <= MAX_BACKFILL_BYTES) {
+        selected.add(file);
+      }
+    }
+    return selected;
   }
 
   /** Logs the corruption and records the file's name in a marker, which blocks reopening. */

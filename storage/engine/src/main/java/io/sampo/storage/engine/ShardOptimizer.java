@@ -8,7 +8,6 @@ import io.sampo.storage.optimizer.IndexingDelay;
 import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
-import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a shard's segments are merged and indexed, one merge at a time. {@link MergePolicy}
@@ -48,7 +46,7 @@ final class ShardOptimizer {
 
   private static final Duration DELAY_POLL = IndexingDelay.WINDOW.dividedBy(4);
 
-  private final ReentrantLock writing;
+  private final ShardState state;
   private final Condition idle;
   private final ShardWriter writer;
   private final EngineSettings settings;
@@ -79,14 +77,6 @@ final class ShardOptimizer {
 
   /** Callbacks to the shard, invoked under its lock. */
   interface Owner {
-    /** Returns true if a storage failure has made the shard read-only. */
-    boolean hasFailed();
-
-    /**
-     * Returns the shard's current searcher, which may be slightly stale if the caller does not hold
-     * the shard's lock.
-     */
-    ShardSearcher view();
 
     void segmentsChanged();
 
@@ -98,20 +88,19 @@ final class ShardOptimizer {
   }
 
   ShardOptimizer(
-      ReentrantLock writing,
-      ShardWriter writer,
+      ShardState state,
       EngineSettings settings,
       MergeThresholds thresholds,
       LinkLender.Finder lenders,
       Owner owner) {
-    this.writing = writing;
-    this.writer = writer;
+    this.state = state;
+    writer = state.writer();
     this.settings = settings;
     this.thresholds = thresholds;
     this.owner = owner;
     this.lenders = lenders;
     linkWait = new LinkWait(lenders);
-    idle = writing.newCondition();
+    idle = state.lock().newCondition();
     space = new MergeSpaceCheck(settings.disk().budget(writer.folder()), writer.folder());
     consolidator = new SegmentConsolidator(settings.cache());
     retryDelay = new RetryDelay(settings.clock());
@@ -170,7 +159,7 @@ final class ShardOptimizer {
   OptimizerReport report() {
     var now = running;
     return history.report(
-        owner.view(),
+        state.view(),
         thresholds,
         now == null ? null : now.progress().now(),
         now == null ? List.of() : now.sources());
@@ -222,11 +211,11 @@ final class ShardOptimizer {
     if (!vacuum.isPending()) {
       return;
     }
-    if (vacuum.isDone(owner.view().segments()) && vacuum.isDone(owner.view().tombstones())) {
+    if (vacuum.isDone(state.view().segments()) && vacuum.isDone(state.view().tombstones())) {
       vacuum.complete();
     } else if (!thresholds.enabled()) {
       vacuum.fail(TURNED_OFF);
-    } else if (paused || owner.hasFailed()) {
+    } else if (paused || state.hasFailed()) {
       vacuum.fail(Objects.requireNonNullElse(error, "the shard has failed"));
       if (next().isEmpty()) {
         // Only the request has failed. An idle shard would otherwise keep the error for good.
@@ -246,7 +235,7 @@ final class ShardOptimizer {
 
   /** Returns true if searches have made a merge due, which no event signals. Thread-safe. */
   boolean isConsolidationDue() {
-    return !due && running == null && consolidator.findPaid(owner.view(), thresholds).isPresent();
+    return !due && running == null && consolidator.findPaid(state.view(), thresholds).isPresent();
   }
 
   /** Schedules a merge if one is due. Requires the lock. */
@@ -272,7 +261,7 @@ final class ShardOptimizer {
       paused = false;
       error = null;
     }
-    if (!due || paused || !thresholds.enabled() || owner.hasFailed()) {
+    if (!due || paused || !thresholds.enabled() || state.hasFailed()) {
       linkWait.end();
       return;
     }
@@ -294,7 +283,7 @@ final class ShardOptimizer {
   }
 
   private void observeWrites() {
-    for (var view : owner.view().segments()) {
+    for (var view : state.view().segments()) {
       var segment = view.segment();
       if (!segment.isSealed()) {
         delay.written(segment.number(), segment.bytes());
@@ -304,7 +293,7 @@ final class ShardOptimizer {
   }
 
   private boolean isDelayed(DueMerge next) {
-    var views = owner.view().segments();
+    var views = state.view().segments();
     if (vacuum.isPending() || writer.indexing().config().optimizers().hidesUnindexed()) {
       return false;
     }
@@ -340,20 +329,17 @@ final class ShardOptimizer {
   }
 
   private void onTimer() {
-    writing.lock();
-    try {
+    state.runLocked(() -> {
       isTimerSet = false;
       wake();
-    } finally {
-      writing.unlock();
-    }
+    });
   }
 
   /** A merge that should run next, and the segments (points or tombstones) that it applies to. */
   private record DueMerge(WritableSegmentSet group, MergeTask merge) {}
 
   private Optional<DueMerge> next() {
-    var view = owner.view();
+    var view = state.view();
     return next(writer.points(), view.segments())
         .or(() -> next(writer.tombstones(), view.tombstones()))
         .or(() ->
@@ -370,10 +356,10 @@ final class ShardOptimizer {
 
   private void run() {
     RunningMerge.awaitUnpaused(settings, () -> closed);
-    var now = begin();
-    if (now == null) {
-      return;
-    }
+    state.callLocked(this::begin).ifPresent(this::run);
+  }
+
+  private void run(RunningMerge now) {
     Outcome outcome = null;
     try {
       outcome = now.run(lenders) ? new Outcome.Done() : null;
@@ -416,18 +402,18 @@ final class ShardOptimizer {
     }
   }
 
-  private @Nullable RunningMerge begin() {
-    writing.lock();
+  /** Begins the due merge, if there still is one. Requires the lock. */
+  private Optional<RunningMerge> begin() {
     try {
       settleVacuum();
       var next = closed ? Optional.<DueMerge>empty() : next(); // closed segments cannot be read
-      if (owner.hasFailed() || !thresholds.enabled() || next.isEmpty()) {
+      if (state.hasFailed() || !thresholds.enabled() || next.isEmpty()) {
         scheduled = false;
         due = next.isPresent();
-        return null;
+        return Optional.empty();
       }
       var isOfPoints = next.get().group() == writer.points();
-      var views = isOfPoints ? owner.view().segments() : owner.view().tombstones();
+      var views = isOfPoints ? state.view().segments() : state.view().tombstones();
       var merge = linkWait.begin(next.get().merge(), views);
       var fit =
           space
@@ -435,35 +421,29 @@ final class ShardOptimizer {
               .orElseThrow(space::diskFull);
       running =
           new RunningMerge(
-              writing,
-              writer,
+              state,
               settings,
               owner,
               next.get().group(),
               fit.merge(),
               () -> space.mustYield(fit.use()));
-      return running;
+      return Optional.of(running);
     } catch (StorageException e) {
       error = e.failure().describe();
       paused = true;
       retryUnlessDamage(e);
       scheduled = false;
       settleVacuum();
-      return null;
-    } finally {
-      writing.unlock();
+      return Optional.empty();
     }
   }
 
   private Outcome fail(String reason) {
-    writing.lock();
-    try {
+    state.runLocked(() -> {
       error = reason;
       lacksRoom = false;
       paused = true;
-    } finally {
-      writing.unlock();
-    }
+    });
     return new Outcome.Failed(reason);
   }
 
@@ -474,15 +454,12 @@ final class ShardOptimizer {
       var took = Duration.between(done.started(), done.ended());
       ended = ended.and(now.outputRows(), took, done.ended());
     }
-    writing.lock();
-    try {
+    state.runLocked(() -> {
       running = null;
       scheduled = false;
       idle.signalAll();
       wake();
-    } finally {
-      writing.unlock();
-    }
+    });
   }
 
   /** Stops background work and waits for the running merge to end. Requires the lock. */

@@ -7,12 +7,12 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SpillPolicy;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,33 +27,30 @@ final class ShardSpiller implements Spillable {
   /** How long to wait for a running operation. Other shards may free their memory sooner. */
   private static final long LOCK_TIMEOUT_MILLIS = 200;
 
-  private final Lock writing;
-  private final Owner owner;
+  private final ShardState state;
+  private final ShardDamageHandler damageHandler;
+  private final Consumer<Segment> seal;
+  private final Runnable spilled;
   private final MemoryBudget budget;
   private final RetryDelay spillDelay;
   private final RetryDelay recoveryDelay;
   private final AtomicInteger spilling = new AtomicInteger();
   private volatile boolean isStarted;
 
-  /** Callbacks to the shard. */
-  interface Owner {
-    /** Returns the segments that hold memory, or none if the shard has failed or is closed. */
-    List<Segment> segments();
-
-    boolean isClosed();
-
-    /** Seals a segment if it is still appendable. Called under the lock. */
-    void seal(Segment segment);
-
-    /** Reports that index files were written. Called under the lock. */
-    void spilled();
-
-    void spillFailed(StorageException failure);
-  }
-
-  ShardSpiller(Lock writing, EngineSettings settings, Owner owner) {
-    this.writing = writing;
-    this.owner = owner;
+  /**
+   * Creates a spiller, which calls {@code seal} before and {@code spilled} after it writes files,
+   * both under the lock.
+   */
+  ShardSpiller(
+      ShardState state,
+      EngineSettings settings,
+      ShardDamageHandler damageHandler,
+      Consumer<Segment> seal,
+      Runnable spilled) {
+    this.state = state;
+    this.damageHandler = damageHandler;
+    this.seal = seal;
+    this.spilled = spilled;
     budget = settings.memory();
     spillDelay = new RetryDelay(settings.clock());
     recoveryDelay = new RetryDelay(settings.clock());
@@ -75,11 +72,16 @@ final class ShardSpiller implements Spillable {
     }
   }
 
+  /** Returns none unless the shard serves. Retired segments hold memory until the next flush. */
+  private Stream<Segment> segments() {
+    var retired =
+        state.writer().retired().stream().filter(one -> state.isServing() && one.isSealed());
+    return Stream.concat(state.segments(), retired);
+  }
+
   @Override
   public long spillableBytes() {
-    return spillDelay.hasElapsed()
-        ? owner.segments().stream().mapToLong(SpillPolicy::spillableBytes).sum()
-        : 0;
+    return spillDelay.hasElapsed() ? segments().mapToLong(SpillPolicy::spillableBytes).sum() : 0;
   }
 
   @Override
@@ -88,9 +90,7 @@ final class ShardSpiller implements Spillable {
   }
 
   boolean isRecoveryDue() {
-    return isStarted
-        && recoveryDelay.hasElapsed()
-        && owner.segments().stream().anyMatch(SpillPolicy::needsFiles);
+    return isStarted && recoveryDelay.hasElapsed() && segments().anyMatch(SpillPolicy::needsFiles);
   }
 
   /** Builds the indexes that were denied memory as files. */
@@ -108,11 +108,11 @@ final class ShardSpiller implements Spillable {
   private void spillMatching(Predicate<Segment> isDue, RetryDelay delay) {
     spilling.incrementAndGet();
     try {
-      var segments = owner.segments().stream().filter(isDue).toList();
-      if (!segments.isEmpty() && tryLocked(() -> segments.forEach(owner::seal))) {
+      var segments = segments().filter(isDue).toList();
+      if (!segments.isEmpty() && tryLocked(() -> segments.forEach(seal))) {
         segments.stream().filter(Segment::isSealed).forEach(this::writeFiles);
-        delay.recordAttempt(owner.segments().stream().filter(segments::contains).noneMatch(isDue));
-        tryLocked(owner::spilled); // Periodic maintenance does this for a busy shard.
+        delay.recordAttempt(segments().filter(segments::contains).noneMatch(isDue));
+        tryLocked(spilled); // Periodic maintenance does this for a busy shard.
       }
     } finally {
       spilling.decrementAndGet();
@@ -125,7 +125,7 @@ final class ShardSpiller implements Spillable {
    */
   private void writeFiles(Segment segment) {
     try {
-      segment.indexFiles().spill(budget, owner::isClosed);
+      segment.indexFiles().spill(budget, state::isClosed);
     } catch (CancellationException _) {
       // Closing the shard frees the memory.
     } catch (RuntimeException | InternalError e) {
@@ -135,7 +135,7 @@ final class ShardSpiller implements Spillable {
 
   private boolean tryLocked(Runnable action) {
     try {
-      if (!writing.tryLock(LOCK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (!state.lock().tryLock(LOCK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
         return false;
       }
     } catch (InterruptedException _) {
@@ -147,7 +147,7 @@ final class ShardSpiller implements Spillable {
     } catch (RuntimeException e) {
       report(e);
     } finally {
-      writing.unlock();
+      state.lock().unlock();
     }
     return true;
   }
@@ -158,7 +158,7 @@ final class ShardSpiller implements Spillable {
         .setCause(isExpected ? null : error)
         .log("Cannot move indexes to files, will retry: {}", error.getMessage());
     if (error instanceof StorageException failure) {
-      owner.spillFailed(failure);
+      damageHandler.report(failure);
     }
   }
 }
