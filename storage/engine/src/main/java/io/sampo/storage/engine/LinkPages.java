@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.index.graph.BorrowedLinks;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSettings;
@@ -8,7 +9,6 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.BitSet;
-import java.util.zip.CRC32C;
 
 /// The encoding of lent links, which is part of the peer protocol. A page is a little-endian record
 /// for each of its rows, and then the CRC-32C of those records.
@@ -92,14 +92,10 @@ final class LinkPages {
 
   /** Copies the vector, because a checksum of an unreadable mapping would crash the JVM. */
   private static int checksum(Segment segment, int slot, int row) {
-    var crc = new CRC32C();
-    crc.update(segment.vectors(slot).memory(row).toArray(ValueLayout.JAVA_BYTE));
-    return (int) crc.getValue();
+    return Crc32c.of(segment.vectors(slot).memory(row).toArray(ValueLayout.JAVA_BYTE));
   }
 
   private static int checksum(byte[] page) {
-    var crc = new CRC32C();
-    crc.update(page, 0, page.length - Integer.BYTES);
-    return (int) crc.getValue();
+    return Crc32c.of(page, 0, page.length - Integer.BYTES);
   }
 }

@@ -20,7 +20,6 @@ import io.sampo.storage.schema.VectorShape;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,42 +124,28 @@ final class OperationApplier {
       check(point.vectors());
     }
     var hasTombstones = !shard.tombstones().isEmpty();
-    for (var point : lastOfEach(all)) {
+    for (var point : lastOfEach(all, Point::id)) {
       points.put(point, logged.stamp(), logged.number(), hasTombstones);
     }
   }
 
-  /** Deduplicates points by id, retaining the last occurrence. */
-  private static Collection<Point> lastOfEach(List<Point> points) {
-    if (isAscending(points)) {
-      return points;
-    }
-    var byId = LinkedHashMap.<PointId, Point>newLinkedHashMap(points.size());
-    points.forEach(point -> byId.put(point.id(), point));
-    return byId.values();
-  }
-
-  /** Returns true if ids strictly ascend: the common case, which rules out duplicates cheaply. */
-  private static boolean isAscending(List<Point> points) {
-    for (int i = 1; i < points.size(); i++) {
-      if (points.get(i - 1).id().compareTo(points.get(i).id()) >= 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /**
-   * Removes duplicate ids. Strictly ascending ids, such as those from a filter, are returned
-   * unchanged, because building a set would triple the memory use.
+   * Deduplicates by id, retaining the last occurrence. Strictly ascending ids, the common case, are
+   * returned unchanged, because building a map would triple the memory use.
    */
-  private static Collection<PointId> distinct(List<PointId> ids) {
-    for (int i = 1; i < ids.size(); i++) {
-      if (ids.get(i - 1).compareTo(ids.get(i)) >= 0) {
-        return new LinkedHashSet<>(ids);
+  static <T> Collection<T> lastOfEach(List<T> items, Function<T, PointId> id) {
+    for (int i = 1; i < items.size(); i++) {
+      if (id.apply(items.get(i - 1)).compareTo(id.apply(items.get(i))) >= 0) {
+        var byId = LinkedHashMap.<PointId, T>newLinkedHashMap(items.size());
+        items.forEach(item -> byId.put(id.apply(item), item));
+        return byId.values();
       }
     }
-    return ids;
+    return items;
+  }
+
+  private static Collection<PointId> distinct(List<PointId> ids) {
+    return lastOfEach(ids, id -> id);
   }
 
   private void delete(List<PointId> ids, LoggedOperation logged) {
@@ -220,10 +205,7 @@ final class OperationApplier {
     var seen = new HashSet<PointId>();
     for (var keys : all) {
       writeIfRepeated(keys.id(), seen, logged.number());
-      var names = new HashSet<>(PayloadEditor.names(keys.set()));
-      names.addAll(keys.removed());
-      var stamps = PointWriteTimestamps.keys(names, logged.stamp());
-      var state = new ReplicatedPoint(keys.id(), stamps, keys.set(), Map.of());
+      var state = OperationConverter.keyEdit(logged.stamp(), keys);
       unknown.unless(points.join(state, logged.number()), keys.id());
     }
     return unknown.rejection;

@@ -102,10 +102,9 @@ public final class OperationConverter {
 
   /** Repetitions of an id have the same stamp, so a merge could not tell which one is the last. */
   private List<ReplicatedPoint> upserts(Stamp stamp, List<Point> points) {
-    var last = LinkedHashMap.<PointId, Point>newLinkedHashMap(points.size());
-    points.forEach(point -> last.put(point.id(), point));
+
     var stamps = PointWriteTimestamps.put(stamp);
-    return last.values().stream()
+    return OperationApplier.lastOfEach(points, Point::id).stream()
         .map(point ->
             new ReplicatedPoint(point.id(), stamps, point.payload(), stored(point.vectors())))
         .toList();
@@ -128,7 +127,7 @@ public final class OperationConverter {
         .toList();
   }
 
-  private static ReplicatedPoint keyEdit(Stamp stamp, PayloadKeyEdit edit) {
+  static ReplicatedPoint keyEdit(Stamp stamp, PayloadKeyEdit edit) {
     var names = new HashSet<>(PayloadEditor.names(edit.set()));
     names.addAll(edit.removed());
     return new ReplicatedPoint(

@@ -80,6 +80,11 @@ final class PointWriter {
         : row.segment().rows().stamp(row.row());
   }
 
+  private ReplicatedPoint read(Location row) {
+    return PointConflictResolver.read(
+        row.segment().updates().current(), row.row(), shard.schema(), shard.tally());
+  }
+
   /**
    * Merges an incoming version, with normalized vectors, into the stored point (last writer wins).
    *
@@ -106,11 +111,7 @@ final class PointWriter {
     var known =
         tombstone == null
             ? ReplicatedPoint.of(incoming.id(), PointWriteTimestamps.UNKNOWN)
-            : PointConflictResolver.read(
-                tombstone.segment().updates().current(),
-                tombstone.row(),
-                shard.schema(),
-                shard.tally());
+            : read(tombstone);
     var stamps = known.stamps().joined(incoming.stamps());
     if (stamps.equals(known.stamps())) {
       return;
@@ -143,13 +144,7 @@ final class PointWriter {
       // reappear if it moved back.
       boolean moved = stamps.existence().marksMove();
       shard.addTombstone(
-          moved
-              ? incoming
-              : PointConflictResolver.joined(
-                  PointConflictResolver.read(
-                      segment.updates().current(), old.row(), shard.schema(), shard.tally()),
-                  incoming,
-                  stamps),
+          moved ? incoming : PointConflictResolver.joined(read(old), incoming, stamps),
           operation,
           null);
       shard.points().end(old, operation);

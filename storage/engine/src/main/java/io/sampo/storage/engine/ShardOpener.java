@@ -7,7 +7,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.segment.VectorIndexPolicy;
@@ -45,7 +44,7 @@ final class ShardOpener {
     disk.createFolder(folder);
     var file = folder.resolve(Manifest.NAME);
     if (disk.exists(file)) {
-      var manifest = ManifestCodec.decode(file, disk.read(file));
+      var manifest = new ManifestFile(disk, folder).read();
       ShardFlusher.deleteOrphans(disk, folder, manifest);
       var flush = new ShardFlusher(folder, settings, manifest);
       return new Opened(openWithoutDamagedIndexes(folder, settings, flush, config), flush, false);

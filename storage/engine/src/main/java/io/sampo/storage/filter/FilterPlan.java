@@ -6,6 +6,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -87,11 +88,11 @@ public final class FilterPlan {
    *
    * @param payloads loads a row's payload on the calling thread
    */
-  public RowPredicate newTest(IntFunction<Payload> payloads) {
+  public IntPredicate newTest(IntFunction<Payload> payloads) {
     return newTest(new FilterRowCursor(rows, payloads, deadline));
   }
 
-  RowPredicate newTest(FilterRowCursor current) {
+  IntPredicate newTest(FilterRowCursor current) {
     int cost = part.cost();
     var test = part.test();
     return row -> {

@@ -52,7 +52,7 @@ public final class Formula {
   private CompiledExpression term(Expression expression) {
     return switch (expression) {
       case Expression.Constant(var value) -> _ -> value;
-      case Expression.Variable(var name) -> variable(name);
+      case Expression.Variable(var name) -> values.variable(name);
       case Expression.Test(var condition) -> test(condition);
       case Expression.GeoDistance(var origin, var to) -> values.distance(origin, to);
       case Expression.Datetime(var text) -> datetime(text);
@@ -70,19 +70,13 @@ public final class Formula {
       case Expression.Apply(var function, var argument) ->
           FormulaFunctions.of(function, term(argument));
       case Expression.Decay decay ->
-          DecayFunctions.of(
+          FormulaFunctions.decay(
               decay, term(decay.x()), decay.target() == null ? _ -> 0 : term(decay.target()));
     };
   }
 
   private CompiledExpression[] terms(List<Expression> expressions) {
     return expressions.stream().map(this::term).toArray(CompiledExpression[]::new);
-  }
-
-  private CompiledExpression variable(String name) {
-    return name.startsWith("$")
-        ? values.score(name)
-        : values.number(FormulaVariableParser.path(name));
   }
 
   private CompiledExpression test(Condition condition) {

@@ -4,11 +4,15 @@ import static io.sampo.storage.formula.FormulaErrors.finite;
 import static io.sampo.storage.formula.FormulaErrors.shown;
 
 import io.sampo.storage.model.Expression;
+import java.util.Objects;
 import java.util.function.DoubleUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles the math functions of a formula, with checks for non-finite results. */
 final class FormulaFunctions {
+  private static final float DEFAULT_SCALE = 1;
+  private static final float DEFAULT_MIDPOINT = 0.5f;
+
   private FormulaFunctions() {}
 
   static CompiledExpression of(Expression.Function function, CompiledExpression argument) {
@@ -63,5 +67,46 @@ final class FormulaFunctions {
       double result = Math.pow(x, y);
       return Double.isFinite(result) ? result : finite(result, shown(x) + "^" + shown(y));
     };
+  }
+
+  /** Compiles a decay, which falls from 1 at the target to {@code midpoint} at {@code scale}. */
+  static CompiledExpression decay(
+      Expression.Decay decay, CompiledExpression x, CompiledExpression target) {
+    double scale = Objects.requireNonNullElse(decay.scale(), DEFAULT_SCALE);
+    double midpoint = Objects.requireNonNullElse(decay.midpoint(), DEFAULT_MIDPOINT);
+    checkDecay(decay.kind(), scale, midpoint);
+    return switch (decay.kind()) {
+      case LIN -> {
+        double slope = (1 - midpoint) / scale;
+        yield point -> Math.max(0, 1 - slope * Math.abs(x.of(point) - target.of(point)));
+      }
+      case EXP -> {
+        double factor = Math.log(midpoint) / scale;
+        yield point -> Math.exp(factor * Math.abs(x.of(point) - target.of(point)));
+      }
+      case GAUSS -> {
+        double factor = Math.log(midpoint) / (scale * scale);
+        yield point -> {
+          double distance = x.of(point) - target.of(point);
+          return Math.exp(factor * distance * distance);
+        };
+      }
+    };
+  }
+
+  private static void checkDecay(Expression.Kind kind, double scale, double midpoint) {
+    if (!(scale > 0)) {
+      throw FormulaErrors.invalid(
+          "Decay scale should be non-zero positive, got " + shown(scale) + ".");
+    }
+    boolean isLinear = kind == Expression.Kind.LIN;
+    if (isLinear ? !(midpoint >= 0 && midpoint <= 1) : !(midpoint > 0 && midpoint < 1)) {
+      throw FormulaErrors.invalid(
+          (isLinear
+                  ? "Linear decay midpoint should be in the range [0.0, 1.0], got "
+                  : "Decay midpoint should be in the range (0.0, 1.0), got ")
+              + shown(midpoint)
+              + ".");
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class VariableResolver {
   private static final double MICROS_PER_SECOND = 1e6;
 
+  private static final String SCORE = "$score";
+  private static final Pattern NUMBERED = Pattern.compile("\\$score\\[(\\d{1,9})]");
   private static final String NUMBER = "number";
   private static final String NO_NUMBER = "Value is not a number";
 
@@ -35,19 +38,48 @@ final class VariableResolver {
     @Nullable Double read(byte[] bytes, int at);
   }
 
+  /** Compiles a variable whose name is {@code $score}, {@code $score[i]} or a payload path. */
+  CompiledExpression variable(String name) {
+    return name.startsWith("$")
+        ? score(name)
+        : single(path(name), NUMBER, NO_NUMBER, VariableResolver::numberAt);
+  }
+
+  /** Returns the prefetch index that a score variable refers to. */
+  private static int stage(String name) {
+    if (name.equals(SCORE)) {
+      return 0;
+    }
+    var numbered = NUMBERED.matcher(name);
+    if (numbered.matches()) {
+      return Integer.parseInt(numbered.group(1));
+    }
+    throw fault(
+        name, name.startsWith(SCORE + "[") ? "Invalid reserved variable" : "Invalid reserved word");
+  }
+
+  private static JsonPath path(String name) {
+    try {
+      return JsonPath.of(name);
+    } catch (IllegalArgumentException e) {
+      throw fault(name, "Invalid payload variable");
+    }
+  }
+
+  private static RuntimeException fault(String name, String what) {
+    return FormulaErrors.invalid(
+        "failed to parse variable ID %s: %s: %s".formatted(name, what, name));
+  }
+
   /** Compiles a prefetch score variable. A point not in that prefetch gets the default, or 0. */
-  CompiledExpression score(String name) {
-    int stage = FormulaVariableParser.stage(name);
+  private CompiledExpression score(String name) {
+    int stage = stage(name);
     var given = given(name, NUMBER, NO_NUMBER, VariableResolver::numberAt);
     double otherwise = given == null ? 0 : given;
     return point -> {
       float score = point.score(stage);
       return Float.isNaN(score) ? otherwise : score;
     };
-  }
-
-  CompiledExpression number(JsonPath path) {
-    return single(path, NUMBER, NO_NUMBER, VariableResolver::numberAt);
   }
 
   /** Compiles a datetime variable, evaluated as epoch seconds. */

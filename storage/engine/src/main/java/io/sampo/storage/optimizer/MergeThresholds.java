@@ -1,8 +1,9 @@
 package io.sampo.storage.optimizer;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The thresholds of the merge policy.
@@ -49,19 +50,20 @@ public record MergeThresholds(
   public static MergeThresholds of(
       OptimizersConfig config, int processors, long heapBytes, long maxSegmentRows) {
     var filled = config.over(OptimizersConfig.DEFAULTS);
-    var target = orElse(filled.defaultSegmentNumber(), 0);
+    var target = requireNonNullElse(filled.defaultSegmentNumber(), 0L);
     long preferredSize = Math.max(LARGE_SIZE, Math.min(processors, MAX_THREADS) * SIZE_PER_THREAD);
     long maxBytes =
-        bytes(orElse(filled.maxSegmentSize(), Math.min(preferredSize, heapBytes / KILO)));
+        bytes(
+            requireNonNullElse(filled.maxSegmentSize(), Math.min(preferredSize, heapBytes / KILO)));
     return new MergeThresholds(
         !(filled.maxOptimizationThreads() instanceof OptimizationThreads.Fixed(var threads))
             || threads > 0,
         filled.deletedThreshold() == null ? 1 : filled.deletedThreshold(),
-        orElse(filled.vacuumMinVectorNumber(), 0),
+        requireNonNullElse(filled.vacuumMinVectorNumber(), 0L),
         target == 0 ? Math.clamp(processors / 2, 2, 8) : (int) Math.min(target, Integer.MAX_VALUE),
         maxBytes,
         Math.min(maxSegmentRows, Math.max(maxBytes, heapBytes) / MIN_ROW_BYTES),
-        bytes(orElse(filled.indexingThreshold(), 0)));
+        bytes(requireNonNullElse(filled.indexingThreshold(), 0L)));
   }
 
   /** Returns true if a merge may produce a segment of this size. */
@@ -71,9 +73,5 @@ public record MergeThresholds(
 
   private static long bytes(long kilobytes) {
     return kilobytes > Long.MAX_VALUE / KILO ? Long.MAX_VALUE : kilobytes * KILO;
-  }
-
-  private static long orElse(@Nullable Long value, long otherwise) {
-    return value == null ? otherwise : value;
   }
 }

@@ -57,16 +57,13 @@ record VectorRemains(VectorField field, Function<String, DamagedFile> files) {
       bytes.asFloatBuffer().get(count, weights);
       return new VectorValue.Sparse(indices, weights);
     }
-    var flat = new float[count * field.size()];
-    var one = new float[field.size()];
     try (var arena = Arena.ofConfined()) {
       var memory = arena.allocate(bytes.remaining(), Long.BYTES);
       memory.asByteBuffer().put(bytes);
-      for (int i = 0; i < count; i++) {
-        field.encoding().decode(memory, i * elementBytes(), one);
-        System.arraycopy(one, 0, flat, i * one.length, one.length);
-      }
+      var flat = field.encoding().decodeAll(memory, field.size());
+      return field.isPlain()
+          ? new VectorValue.Dense(flat)
+          : new VectorValue.Multi(flat, field.size());
     }
-    return field.isPlain() ? new VectorValue.Dense(flat) : new VectorValue.Multi(flat, one.length);
   }
 }

@@ -1,12 +1,12 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.filter.RowPredicate;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.RoaringBitmapWriter;
@@ -23,7 +23,7 @@ final class FilterMatchingRows {
 
   private final SegmentView view;
   private final @Nullable RoaringBitmap candidates;
-  private final @Nullable RowPredicate test;
+  private final @Nullable IntPredicate test;
 
   /**
    * True if this snapshot of the segment has no deleted rows, so liveness checks can be skipped.

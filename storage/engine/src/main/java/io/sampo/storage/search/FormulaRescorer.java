@@ -1,7 +1,6 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.filter.RowPredicate;
 import io.sampo.storage.formula.Formula;
 import io.sampo.storage.formula.FormulaVariableProvider;
 import io.sampo.storage.model.JsonPath;
@@ -17,6 +16,7 @@ import io.sampo.storage.shard.ShardReadRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Rescores candidate points with a score-boosting formula. Not thread-safe. */
@@ -63,7 +63,7 @@ final class FormulaRescorer {
   /** The current row of one segment. Its payload is read lazily, at most once. */
   private final class Row implements FormulaVariableProvider {
     private final SegmentView view;
-    private final RowPredicate[] conditions;
+    private final IntPredicate[] conditions;
     private final Map<JsonPath, FieldSchema> indexes;
     private int row;
     private float[] scores = {};
@@ -75,7 +75,7 @@ final class FormulaRescorer {
       conditions =
           FilterPlan.ofEach(formula.conditions(), view, deadline).stream()
               .map(plan -> plan.newTest(_ -> read()))
-              .toArray(RowPredicate[]::new);
+              .toArray(IntPredicate[]::new);
     }
 
     Row at(int row, float[] scores) {

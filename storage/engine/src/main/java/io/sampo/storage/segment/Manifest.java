@@ -182,17 +182,7 @@ public record Manifest(
 
     public SegmentEntry(
         int number, boolean sealed, boolean sorted, List<VectorField> vectors, SegmentFiles files) {
-      this(number, sealed, sorted, vectors, files, List.of());
-    }
-
-    public SegmentEntry(
-        int number,
-        boolean sealed,
-        boolean sorted,
-        List<VectorField> vectors,
-        SegmentFiles files,
-        List<VectorCount> counts) {
-      this(number, sealed, sorted, vectors, files, counts, false, null);
+      this(number, sealed, sorted, vectors, files, List.of(), false, null);
     }
 
     public SegmentEntry with(int newNumber, SegmentFiles newFiles) {

@@ -1,5 +1,7 @@
 package io.sampo.storage.segment;
 
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.field.VectorField;
@@ -67,12 +69,6 @@ public final class ManifestValidator {
       require(
           current == null || current.shape().equals(field.shape()),
           subject + "has two different definitions");
-    }
-  }
-
-  public static void require(boolean condition, String violation) {
-    if (!condition) {
-      throw new IllegalArgumentException(violation);
     }
   }
 }

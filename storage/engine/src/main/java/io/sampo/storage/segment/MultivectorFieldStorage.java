@@ -79,15 +79,8 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   @Override
   public VectorValue get(int row) {
-    var memory = store.get(row);
     int dimension = field().size();
-    var flat = new float[(int) (memory.byteSize() / strideBytes) * dimension];
-    var one = new float[dimension];
-    for (int i = 0; i * dimension < flat.length; i++) {
-      encoding.decode(memory, i * strideBytes, one);
-      System.arraycopy(one, 0, flat, i * dimension, dimension);
-    }
-    return new VectorValue.Multi(flat, dimension);
+    return new VectorValue.Multi(encoding.decodeAll(store.get(row), dimension), dimension);
   }
 
   @Override

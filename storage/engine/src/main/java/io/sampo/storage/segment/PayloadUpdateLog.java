@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 import static io.sampo.storage.io.LittleEndian.INT;
 import static io.sampo.storage.io.LittleEndian.LONG;
 
@@ -44,7 +45,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
 
   static PayloadUpdateLog open(SegmentIo place, SegmentFiles files) {
     var payloads = SegmentFiles.UPDATED_PAYLOADS;
-    ManifestValidator.require(
+    require(
         files.extents().keySet().containsAll(List.of(payloads, SegmentFiles.UPDATED_KEYS))
             && files.extent(SegmentFiles.UPDATES).lengthBytes() % RECORD_BYTES == 0
             && files.extent(SegmentFiles.UPDATED_KEYS).lengthBytes() % Integer.BYTES == 0,

@@ -1,5 +1,7 @@
 package io.sampo.storage.segment;
 
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.row.IntColumn;
@@ -121,7 +123,7 @@ public final class PayloadUpdateStore {
     VarHandle.releaseFence(); // publish the log before readers can find its updates
     for (int update = current.count(); update < written.count(); update++) {
       int row = written.row(update);
-      ManifestValidator.require(
+      require(
           row >= 0
               && row < segment.rowCount()
               && written.previous(update) == (rows.checkedAdd(row) ? -1 : newest.get(row)),

@@ -1,9 +1,8 @@
 package io.sampo.storage.segment;
 
-import static io.sampo.storage.segment.ManifestValidator.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
-import io.sampo.storage.index.graph.GraphValidator;
-import io.sampo.storage.index.sparse.PostingsValidator;
+import io.sampo.storage.index.sparse.PostingsFile;
 import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
@@ -106,8 +105,7 @@ public final class SegmentChecker {
       for (var graph : vectors.graphs()) {
         attempt(
             graph.file().path(),
-            () ->
-                require(GraphValidator.isValid(graph), "a graph links to rows that do not exist"));
+            () -> require(graph.isValid(), "a graph links to rows that do not exist"));
       }
       var files = vectors.indexFiles();
       for (var encoding : WeightEncoding.values()) {
@@ -127,7 +125,7 @@ public final class SegmentChecker {
 
   private void checkPostings(AppendFile file, WeightEncoding encoding) {
     require(
-        PostingsValidator.isValid(file.whole(), segment.rowCount(), encoding),
+        PostingsFile.isValid(file.whole(), segment.rowCount(), encoding),
         "the inverted index does not match the rows");
   }
 

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 import static io.sampo.storage.io.LittleEndian.LONG;
-import static io.sampo.storage.segment.ManifestValidator.require;
 
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.ReadOnlyDisk;

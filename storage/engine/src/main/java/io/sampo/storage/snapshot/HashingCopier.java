@@ -1,10 +1,12 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.runtime.Futures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Copies a stream while hashing it on other threads, as hashing is the slowest part of handling a
@@ -33,7 +35,11 @@ final class HashingCopier {
           break;
         }
         hashed.join();
-        hashed = begin(digests, chunk, read);
+        hashed =
+            Futures.all(
+                Stream.of(digests)
+                    .map(
+                        digest -> CompletableFuture.runAsync(() -> digest.update(chunk, 0, read))));
         out.write(chunk, 0, read);
         left -= read;
       }
@@ -41,14 +47,5 @@ final class HashingCopier {
     } finally {
       hashed.join();
     }
-  }
-
-  private static CompletableFuture<Void> begin(MessageDigest[] digests, byte[] chunk, int length) {
-    var all = new CompletableFuture<?>[digests.length];
-    for (int i = 0; i < all.length; i++) {
-      var digest = digests[i];
-      all[i] = CompletableFuture.runAsync(() -> digest.update(chunk, 0, length));
-    }
-    return CompletableFuture.allOf(all);
   }
 }

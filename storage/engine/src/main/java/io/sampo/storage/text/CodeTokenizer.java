@@ -2,6 +2,7 @@ package io.sampo.storage.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The {@code code} tokenizer. It splits identifiers into parts, so that camelCase and snake_case
@@ -10,22 +11,13 @@ import java.util.List;
 final class CodeTokenizer {
   private CodeTokenizer() {}
 
-  /** Receives the tokens of a document. */
-  interface Document {
-    /**
-     * Receives one token of the source code tokenizer.
-     *
-     * @param isPart false for the whole camelCase word, which is emitted after its parts
-     */
-    void take(String word, boolean isPart);
-  }
-
   static void query(String text, WordTokenizer.Sink words) {
     identifiers(
         text, identifier -> words(identifier).forEach(word -> parts(word).forEach(words::take)));
   }
 
-  static void document(String text, Document document) {
+  /** Emits the parts of each camelCase word, and then the whole word, which has no position. */
+  static void document(String text, TextAnalyzer.Document document) {
     identifiers(
         text,
         identifier ->
@@ -41,17 +33,8 @@ final class CodeTokenizer {
 
   /** Emits each run of letters, digits and underscores. */
   private static void identifiers(String text, WordTokenizer.Sink identifiers) {
-    int start = -1;
-    for (int at = 0; at <= text.length(); ) {
-      int character = at < text.length() ? text.codePointAt(at) : ' ';
-      if (character == '_' || WordTokenizer.isPart(character)) {
-        start = start < 0 ? at : start;
-      } else if (start >= 0) {
-        identifiers.take(text.substring(start, at));
-        start = -1;
-      }
-      at += Character.charCount(character);
-    }
+    WordTokenizer.cut(
+        text, character -> character == '_' || WordTokenizer.isPart(character), identifiers);
   }
 
   /** Splits an identifier at underscores. A number stays whole, without its underscores. */
@@ -59,13 +42,7 @@ final class CodeTokenizer {
     if (Character.isDigit(identifier.codePointAt(0))) {
       return List.of(identifier.replace("_", ""));
     }
-    var words = new ArrayList<String>();
-    for (var word : identifier.split("_+", -1)) {
-      if (!word.isEmpty()) {
-        words.add(word);
-      }
-    }
-    return words;
+    return Stream.of(identifier.split("_+", -1)).filter(word -> !word.isEmpty()).toList();
   }
 
   /** Splits camelCase: {@code XMLHttpRequest2} becomes XML, Http, Request2. */

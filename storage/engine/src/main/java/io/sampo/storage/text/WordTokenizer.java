@@ -1,5 +1,6 @@
 package io.sampo.storage.text;
 
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /** The {@code word} and {@code whitespace} tokenizers. */
@@ -25,10 +26,15 @@ final class WordTokenizer {
 
   /** Splits at every character that is neither a letter nor a digit. */
   static void cut(String text, Sink words) {
+    cut(text, WordTokenizer::isPart, words);
+  }
+
+  /** Emits each run of characters that pass the test. */
+  static void cut(String text, IntPredicate isPart, Sink words) {
     int start = -1;
     for (int at = 0; at < text.length(); ) {
       int character = text.codePointAt(at);
-      if (isPart(character)) {
+      if (isPart.test(character)) {
         start = start < 0 ? at : start;
       } else if (start >= 0) {
         words.take(text.substring(start, at));

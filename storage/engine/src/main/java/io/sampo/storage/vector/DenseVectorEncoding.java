@@ -32,6 +32,17 @@ public sealed interface DenseVectorEncoding
   /** Decodes a vector into {@code values}. The memory must be off heap. */
   void decode(MemorySegment memory, long offsetBytes, float[] values);
 
+  /** Decodes all vectors of an off-heap segment, and concatenates them. */
+  default float[] decodeAll(MemorySegment memory, int dimension) {
+    var flat = new float[(int) (memory.byteSize() / bytes(dimension)) * dimension];
+    var one = new float[dimension];
+    for (int i = 0; i * dimension < flat.length; i++) {
+      decode(memory, i * bytes(dimension), one);
+      System.arraycopy(one, 0, flat, i * dimension, dimension);
+    }
+    return flat;
+  }
+
   DistanceKernels kernels();
 
   /**

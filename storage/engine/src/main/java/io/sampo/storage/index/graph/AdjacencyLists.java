@@ -159,4 +159,23 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     }
     return degrees;
   }
+
+  /** Returns the number of lists: one per row, or one per block of entry points. */
+  int count() {
+    return (int) (memory.byteSize() / strideBytes());
+  }
+
+  /** Returns true if every link leads to one of the first {@code rows} rows. */
+  boolean leadBelow(int rows) {
+    int lists = count();
+    for (int list = 0; list < lists; list++) {
+      for (int place = 0; place < capacity(); place++) {
+        int target = get(list, place);
+        if (target < FREE || target >= rows) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
 }

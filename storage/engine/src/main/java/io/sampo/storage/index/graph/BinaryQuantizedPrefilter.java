@@ -22,6 +22,7 @@ final class BinaryQuantizedPrefilter {
   private float errors;
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int fetched;
 
   private BinaryQuantizedPrefilter(QuantizedRows signs) {
@@ -33,10 +34,6 @@ final class BinaryQuantizedPrefilter {
   static @Nullable BinaryQuantizedPrefilter of(Graph graph) {
     var signs = InlineQuantizedVectors.all(graph);
     return signs == null ? null : new BinaryQuantizedPrefilter(signs);
-  }
-
-  int fetched() {
-    return fetched;
   }
 
   void set(BinaryQuantizedQuery rotated) {

@@ -18,16 +18,13 @@ final class BinaryTableScorer implements GraphQueryScorer {
   private BinaryQuantizedQuery query;
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int touched;
 
   BinaryTableScorer(BinaryQuantizedVectorTable table) {
     this.table = table;
     blockBytes = BinaryQuantizedBlockEncoder.bytes(table.space().size());
     query = new BinaryQuantizedQuery(table.space());
-  }
-
-  int touched() {
-    return touched;
   }
 
   @Override

@@ -18,17 +18,13 @@ final class CacheFriendlyInsertionOrder {
    */
   private final int[] stops;
 
-  private CacheFriendlyInsertionOrder(Graph graph) {
+  /** Ranks the rows {@code order[done..end)}, so that close rows sort together. */
+  CacheFriendlyInsertionOrder(
+      Graph graph, int[] order, int done, int end, GraphBuildParallelLoop workers) {
     this.graph = graph;
     stops = new int[graph.rows().count()];
-  }
-
-  /** Ranks the rows {@code order[done..end)}, so that close rows sort together. */
-  static CacheFriendlyInsertionOrder of(
-      Graph graph, int[] order, int done, int end, GraphBuildParallelLoop workers) {
-    var tour = new CacheFriendlyInsertionOrder(graph);
-    tour.enter();
-    var visitors = IntStream.range(0, workers.threads()).mapToObj(_ -> tour.new Visitor()).toList();
+    enter();
+    var visitors = IntStream.range(0, workers.threads()).mapToObj(_ -> new Visitor()).toList();
     workers.run(
         end - done,
         visitors,
@@ -37,7 +33,6 @@ final class CacheFriendlyInsertionOrder {
             visitor.visit(order[done + i]);
           }
         });
-    return tour;
   }
 
   private void enter() {
@@ -81,7 +76,7 @@ final class CacheFriendlyInsertionOrder {
     void visit(int row) {
       graph.rows().read(row, vector);
       query.set(vector);
-      EntryPointSelector.choose(graph, query, 1, beam);
+      EntryPoints.choose(graph, query, 1, beam);
       stops[row] = stops[BeamCandidateList.row(beam.get(0))];
     }
   }

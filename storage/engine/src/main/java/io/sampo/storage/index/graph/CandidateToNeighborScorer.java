@@ -21,18 +21,13 @@ interface CandidateToNeighborScorer {
     return 0;
   }
 
-  /** Creates a scorer for up to {@code most} neighbors that always uses the original vectors. */
-  static CandidateToNeighborScorer exact(Graph graph, int most) {
-    return new Exact(graph.rows(), most);
-  }
-
   /** Scores pairs by their original vectors. */
   final class Exact implements CandidateToNeighborScorer {
     private final VectorRows rows;
     private final int[] selected;
     private int row;
 
-    private Exact(VectorRows rows, int most) {
+    Exact(VectorRows rows, int most) {
       this.rows = rows;
       selected = new int[most];
     }

@@ -9,14 +9,11 @@ final class CustomSimilarityQueryScorer implements GraphQueryScorer {
   private final QuerySimilarityFunction similarity;
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int touched;
 
   CustomSimilarityQueryScorer(QuerySimilarityFunction similarity) {
     this.similarity = similarity;
-  }
-
-  int touched() {
-    return touched;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.storage.index.graph;
 import static io.sampo.storage.io.LittleEndian.INT;
 import static io.sampo.storage.io.LittleEndian.LONG;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -15,7 +16,6 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -83,9 +83,8 @@ final class DuplicateVectorMap {
    * already have graph links come first.
    */
   private static long key(VectorRows rows, int row, IntPredicate isLinked) {
-    var hash = new CRC32C();
-    hash.update(rows.bytes(row).toArray(ValueLayout.JAVA_BYTE));
-    return hash.getValue() << Integer.SIZE | (isLinked.test(row) ? 0 : 1L << 31) | row;
+    long hash = Crc32c.of(rows.bytes(row).toArray(ValueLayout.JAVA_BYTE));
+    return hash << Integer.SIZE | (isLinked.test(row) ? 0 : 1L << 31) | row;
   }
 
   int count() {

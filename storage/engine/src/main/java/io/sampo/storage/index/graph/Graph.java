@@ -43,8 +43,4 @@ record Graph(
   GraphTraversal newExactWalk() {
     return new StandardGraphSearch(space, new ExactQueryScorer(rows), null);
   }
-
-  int entryBlocks() {
-    return (int) (entries.memory().byteSize() / entries.strideBytes());
-  }
 }

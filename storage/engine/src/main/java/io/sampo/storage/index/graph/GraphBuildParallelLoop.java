@@ -5,16 +5,15 @@ import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cancellable parallel for-loop. The calling thread takes part, so the loop completes even if the
@@ -44,9 +43,9 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
     var helping = new ArrayList<Helper>();
     for (int i = 1; i <= helpers; i++) {
       var worker = each.get(i);
-      var helper = new Helper(() -> share(next, count, worker, work));
+      var helper = new Helper();
       helping.add(helper);
-      helper.start(executor);
+      helper.start(executor, () -> share(next, count, worker, work));
     }
     try {
       share(next, count, each.getFirst(), work);
@@ -104,18 +103,21 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
    * for it could deadlock a saturated executor.
    */
   private static final class Helper {
-    private final FutureTask<Boolean> task;
+    /** Completes with the failure of a task that has run, or with {@code null}. */
+    private final CompletableFuture<@Nullable Throwable> done = new CompletableFuture<>();
+
     private final AtomicBoolean taken = new AtomicBoolean();
 
-    Helper(Runnable work) {
-      task = new FutureTask<>(work, true);
-    }
-
-    void start(Executor executor) {
+    void start(Executor executor, Runnable work) {
       try {
         executor.execute(() -> {
           if (taken.compareAndSet(false, true)) {
-            task.run();
+            try {
+              work.run();
+              done.complete(null);
+            } catch (RuntimeException | Error e) {
+              done.complete(e);
+            }
           }
         });
       } catch (RejectedExecutionException _) {
@@ -123,31 +125,18 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
       }
     }
 
-    /** Waits for the task, or cancels it if it has not started. */
+    /** Waits for the task, even if interrupted, or cancels it if it has not started. */
     void end() {
-      if (taken.compareAndSet(false, true)) {
-        task.cancel(false);
-        return;
-      }
-      boolean interrupted = false;
-      while (!task.isDone()) {
-        try {
-          task.get();
-        } catch (InterruptedException _) {
-          interrupted = true;
-        } catch (ExecutionException | CancellationException _) {
-          break; // `check` reports the failure
-        }
-      }
-      if (interrupted) {
-        Thread.currentThread().interrupt();
+      if (!taken.compareAndSet(false, true)) {
+        done.join(); // `check` reports the failure
       }
     }
 
     /** Rethrows the task's failure, if any. */
     void check() {
-      if (task.state() == Future.State.FAILED) {
-        throw new IllegalStateException("a part of the build failed", task.exceptionNow());
+      var failure = done.getNow(null);
+      if (failure != null) {
+        throw new IllegalStateException("a part of the build failed", failure);
       }
     }
   }

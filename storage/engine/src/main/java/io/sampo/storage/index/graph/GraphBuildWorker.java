@@ -45,6 +45,7 @@ final class GraphBuildWorker {
   private long[] entries = new long[0];
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int fetched;
 
   GraphBuildWorker(
@@ -70,10 +71,6 @@ final class GraphBuildWorker {
                 graph, new CandidateToNeighborScorer.Quantized(codes, settings.places()), lengths);
     slots = new int[graph.links().capacity()];
     vector = new float[graph.rows().dimension()];
-  }
-
-  int fetched() {
-    return fetched;
   }
 
   /** Selects neighbors for the batch rows {@code [from, to)}. */

@@ -5,6 +5,7 @@ import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.ByteVectors;
 import io.sampo.storage.vector.VectorRows;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -129,17 +130,13 @@ final class GraphBuilder {
     int count = members.length;
     var order = new int[count];
     int step = Math.max(1, (int) (count * 0.6180339887));
-    while (count > 1 && greatestDivisor(step, count) != 1) {
+    while (count > 1 && BigInteger.valueOf(step).gcd(BigInteger.valueOf(count)).intValue() != 1) {
       step++;
     }
     for (int i = 0; i < count; i++) {
       order[i] = members[(int) ((long) i * step % count)];
     }
     return order;
-  }
-
-  private static int greatestDivisor(int a, int b) {
-    return b == 0 ? a : greatestDivisor(b, a % b);
   }
 
   /**
@@ -194,7 +191,7 @@ final class GraphBuilder {
    */
   private void insertBySearch(int[] order, int inherited, int from) {
     int to = order.length;
-    var tour = CacheFriendlyInsertionOrder.of(graph, order, from, to, workers);
+    var tour = new CacheFriendlyInsertionOrder(graph, order, from, to, workers);
     int done = from;
     while (done < to) {
       int size =

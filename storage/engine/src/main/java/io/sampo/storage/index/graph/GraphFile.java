@@ -145,7 +145,7 @@ final class GraphFile {
       header.set(INT, M_AT, settings.m());
       header.set(INT, EF_AT, settings.ef());
       header.set(INT, CODED_AT, settings.coded() ? 1 : 0);
-      header.set(INT, ENTRIES_AT, graph.entryBlocks());
+      header.set(INT, ENTRIES_AT, graph.entries().count());
       header.set(INT, BITS_AT, settings.bits());
       header.set(INT, OWN_AT, (int) sections.ownBytes());
       header.set(INT, GROUP_AT, settings.group());

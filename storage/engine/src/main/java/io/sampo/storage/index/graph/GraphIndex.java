@@ -154,6 +154,17 @@ public final class GraphIndex {
     isReliable = false;
   }
 
+  /** Returns true if all links, entry points and duplicates refer to existing rows. */
+  public boolean isValid() {
+    var graph = graph();
+    int rows = graph.rows().count();
+    return linked() >= 0
+        && linked() <= rows
+        && graph.copies().areBelow(rows)
+        && graph.links().leadBelow(rows)
+        && graph.entries().leadBelow(rows);
+  }
+
   /** Writes this graph's file again, after its name was given to another graph for a while. */
   public GraphIndex rewrite(Disk disk) {
     return new GraphIndex(GraphFile.read(GraphFile.rewrite(disk, file()), graph().rows()));

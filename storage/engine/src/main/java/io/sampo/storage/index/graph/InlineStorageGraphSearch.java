@@ -37,15 +37,12 @@ final class InlineStorageGraphSearch implements GraphTraversal {
   private int betweens;
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int fetched;
 
   InlineStorageGraphSearch(PreQuantizationVectorTransform space, GraphQueryScorer comparison) {
     this.comparison = comparison;
     query = new BinaryQuantizedQuery(space);
-  }
-
-  int fetched() {
-    return fetched;
   }
 
   @Override
@@ -60,7 +57,7 @@ final class InlineStorageGraphSearch implements GraphTraversal {
     query.set(vector);
     comparison.set(vector, query);
     expanded.reset(graph.rows().count());
-    EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
+    EntryPoints.choose(graph, vector, query, scope, reach.rows(), beam);
     int wanted = found.capacity();
     if (scope.skips()) {
       long entries = Math.min((long) ACORN_ENTRIES_PER_HIT * wanted, MAX_ACORN_ENTRIES);

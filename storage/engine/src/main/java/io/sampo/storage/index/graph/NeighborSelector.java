@@ -56,7 +56,7 @@ final class NeighborSelector {
   /** Returns a selector that compares original rather than quantized vectors. */
   static NeighborSelector exact(Graph graph, float[] lengths) {
     return new NeighborSelector(
-        graph, CandidateToNeighborScorer.exact(graph, graph.links().places()), lengths);
+        graph, new CandidateToNeighborScorer.Exact(graph.rows(), graph.links().places()), lengths);
   }
 
   int count() {

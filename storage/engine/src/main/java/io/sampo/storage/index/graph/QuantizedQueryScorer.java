@@ -12,6 +12,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   private int[] sums = new int[0];
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int touched;
 
   QuantizedQueryScorer(QuantizedRows rows) {
@@ -22,10 +23,6 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
     this.rows = rows;
     this.query = query;
     rowBytes = rows.rowBytes();
-  }
-
-  int touched() {
-    return touched;
   }
 
   @Override

@@ -66,15 +66,12 @@ public final class QuantizedScanPrefilter {
     private final SimilarityUpperBoundCalculator limits;
 
     /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+    @SuppressWarnings("unused") // only the writes matter
     private int fetched;
 
     private Pruner(QuantizedRows rows, BinaryQuantizedQuery query) {
       this.rows = rows;
       limits = new SimilarityUpperBoundCalculator(rows, query);
-    }
-
-    int fetched() {
-      return fetched;
     }
 
     /**

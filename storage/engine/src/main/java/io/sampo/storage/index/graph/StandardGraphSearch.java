@@ -33,6 +33,7 @@ final class StandardGraphSearch implements GraphTraversal {
   private float expansionFloor;
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
   private int fetched;
 
   /**
@@ -45,10 +46,6 @@ final class StandardGraphSearch implements GraphTraversal {
     this.comparison = comparison;
     this.prefilter = prefilter;
     query = new BinaryQuantizedQuery(space);
-  }
-
-  int fetched() {
-    return fetched;
   }
 
   @Override
@@ -75,7 +72,7 @@ final class StandardGraphSearch implements GraphTraversal {
     if (prefilter != null) {
       prefilter.set(query);
     }
-    EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
+    EntryPoints.choose(graph, vector, query, scope, reach.rows(), beam);
     int entered = 0;
     for (int i = 0; i < beam.size(); i++) {
       near[entered] = BeamCandidateList.row(beam.get(i));

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 /// | 16 per dimension | the dimension index, its posting count, its 8-byte offset |
 /// | 8 | the number of dimensions and the number of non-empty rows |
 public final class PostingsFile implements InvertedIndex {
-  static final int ENTRY = 16;
+  private static final int ENTRY = 16;
   private static final int TRAILER = 8;
   static final long CHUNK = 32L << 20;
 
@@ -41,6 +41,37 @@ public final class PostingsFile implements InvertedIndex {
   public static PostingsFile open(
       Disk disk, Path path, FileLengthAndChecksums extent, WeightEncoding encoding) {
     return new PostingsFile(AppendFile.openSealed(disk, path, CHUNK, extent), encoding);
+  }
+
+  /** Returns true if every posting list is within the file, sorted, and refers to existing rows. */
+  public static boolean isValid(MemorySegment file, int rows, WeightEncoding encoding) {
+    long end = file.byteSize() - TRAILER;
+    long directory = end < 0 ? -1 : end - Integer.toUnsignedLong(file.get(INT, end)) * ENTRY;
+    if (directory < 0) {
+      return false;
+    }
+    for (long entry = directory; entry < end; entry += ENTRY) {
+      long count = Integer.toUnsignedLong(file.get(INT, entry + Integer.BYTES));
+      long start = file.get(LONG, entry + Long.BYTES);
+      if (start < 0
+          || start > directory - encoding.listBytes(count)
+          || !ascends(file.asSlice(start, count * Integer.BYTES), rows)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean ascends(MemorySegment list, int rows) {
+    int previous = 0;
+    for (long at = 0; at < list.byteSize(); at += Integer.BYTES) {
+      int row = list.get(INT, at);
+      if (row < previous || row >= rows) {
+        return false;
+      }
+      previous = row;
+    }
+    return true;
   }
 
   public WeightEncoding encoding() {

@@ -98,7 +98,9 @@ class GraphCheckTest {
             old.sorted(),
             old.vectors(),
             new SegmentFiles(extents),
-            old.counts());
+            old.counts(),
+            false,
+            null);
     Files.write(path, ManifestCodec.encode(manifest.replacing(old.number(), entry)));
     rig.engine().reopen();
   }
