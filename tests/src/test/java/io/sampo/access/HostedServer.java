@@ -46,7 +46,7 @@ final class HostedServer extends ServerProcess {
 
   @Override
   protected List<String> command() {
-    var command = new ArrayList<>(List.of(SampoProcess.launcher().orElseThrow().toString()));
+    var command = new ArrayList<>(List.of(SampoProcess.launcher().toString()));
     command.addAll(arguments);
     return host.enter(command);
   }

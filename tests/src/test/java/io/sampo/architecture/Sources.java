@@ -1,5 +1,6 @@
 package io.sampo.architecture;
 
+import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 
 /** Lists and reads the source files of this project. */
 final class Sources {
@@ -22,14 +24,7 @@ final class Sources {
 
   /** Returns the project's root directory. */
   static Path root() {
-    var folder = Path.of("").toAbsolutePath();
-    while (!Files.isRegularFile(folder.resolve("bin/sampo"))) {
-      folder = folder.getParent();
-      if (folder == null) {
-        throw new IllegalStateException("the tests must run inside the project's folder");
-      }
-    }
-    return folder;
+    return SampoProcess.inTree("");
   }
 
   /** Returns the Java files under {@code src/main} of all modules. */
@@ -78,10 +73,6 @@ final class Sources {
   }
 
   static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> Files.readString(file));
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.bench;
 
+import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
@@ -10,8 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * {@code ./dev bench fsync}: measures disk throughput and the latency of a small fsynced write next
@@ -24,7 +24,7 @@ final class FsyncLatencyBench {
 
   private FsyncLatencyBench() {}
 
-  public static void main(String[] arguments) throws IOException, InterruptedException {
+  public static void main(String[] arguments) throws IOException {
     var folder = Files.createTempDirectory("sampo-fsync");
     for (int round = 0; round < ROUNDS; round++) {
       measure(folder, false);
@@ -33,11 +33,35 @@ final class FsyncLatencyBench {
     LocalDisk.INSTANCE.delete(folder);
   }
 
-  private static void measure(Path folder, boolean inSteps)
-      throws IOException, InterruptedException {
+  private static void measure(Path folder, boolean inSteps) throws IOException {
     var file = folder.resolve("large");
-    var small = new SmallWriter(folder.resolve("small"));
-    var writer = Thread.ofPlatform().start(small);
+    var nanos = new ArrayList<Long>();
+    Duration took;
+    try (var log = LocalDisk.INSTANCE.create(folder.resolve("small"));
+        var writer = new Workers()) {
+      // Small fsynced writes, as a WAL makes them.
+      writer.repeat(
+          BETWEEN,
+          turn -> {
+            var entry = ByteBuffer.allocate(4096);
+            long start = System.nanoTime();
+            log.write(entry, 4096L * turn);
+            log.force();
+            nanos.add(System.nanoTime() - start);
+          });
+      took = writeLarge(file, inSteps);
+    }
+    System.out.printf(
+        "%d MB forced %s: %.0f MB/s; the slowest of %d small writes took %.0f ms%n",
+        MEGABYTES,
+        inSteps ? "in steps" : "at the end",
+        MEGABYTES / (took.toNanos() / 1e9),
+        nanos.size(),
+        Collections.max(nanos) / 1e6);
+    Files.delete(file);
+  }
+
+  private static Duration writeLarge(Path file, boolean inSteps) throws IOException {
     var behind = new IncrementalFsync(LocalDisk.INSTANCE);
     var chunk = new byte[1_000_000];
     long start = System.nanoTime();
@@ -50,41 +74,6 @@ final class FsyncLatencyBench {
     try (var open = LocalDisk.INSTANCE.open(file)) {
       open.force();
     }
-    double seconds = (System.nanoTime() - start) / 1e9;
-    small.stopped = true;
-    writer.join();
-    System.out.printf(
-        "%d MB forced %s: %.0f MB/s; the slowest of %d small writes took %.0f ms%n",
-        MEGABYTES,
-        inSteps ? "in steps" : "at the end",
-        MEGABYTES / seconds,
-        small.nanos.size(),
-        Collections.max(small.nanos) / 1e6);
-    Files.delete(file);
-  }
-
-  /** Makes small fsynced writes, as a WAL does. */
-  private static final class SmallWriter implements Runnable {
-    private final Path file;
-    private final List<Long> nanos = new ArrayList<>();
-    private volatile boolean stopped;
-
-    SmallWriter(Path file) {
-      this.file = file;
-    }
-
-    @Override
-    public void run() {
-      try (var log = LocalDisk.INSTANCE.create(file)) {
-        for (int i = 0; !stopped; i++) {
-          var entry = ByteBuffer.allocate(4096);
-          long start = System.nanoTime();
-          log.write(entry, 4096L * i);
-          log.force();
-          nanos.add(System.nanoTime() - start);
-          LockSupport.parkNanos(BETWEEN.toNanos());
-        }
-      }
-    }
+    return Waits.since(start);
   }
 }

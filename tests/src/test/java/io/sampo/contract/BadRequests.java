@@ -3,7 +3,6 @@ package io.sampo.contract;
 import io.sampo.extreme.ExtremeRequests;
 import io.sampo.harness.Options;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +24,13 @@ public final class BadRequests {
   public static boolean run(Options options, Path folder) throws IOException {
     var faults = new ArrayList<String>();
     if (options.bodies > 0) {
-      faults.addAll(sendMalformed(options, Files.createDirectory(folder.resolve("malformed"))));
+      faults.addAll(sendMalformed(options, folder.resolve("malformed")));
     }
     if (options.extreme > 0 && options.only.isEmpty()) {
       int rounds = options.seeds.orElse(Math.max(2, options.extreme / REQUESTS_PER_ROUND));
       var requests =
           new ExtremeRequests(options.extreme, rounds, options.seed(), options.isVerbose);
-      faults.addAll(requests.run(Files.createDirectory(folder.resolve("extreme"))));
+      faults.addAll(requests.run(folder.resolve("extreme")));
     }
     return faults.isEmpty();
   }

@@ -1,6 +1,7 @@
 package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ascii;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.sampo.harness.Json;
@@ -153,7 +154,7 @@ final class MalformedRequests implements Closeable {
       }
       if (!isFine(response, broken)) {
         faults.add(
-            "%s %s: %d %s".formatted(kind, shown(sent), response.status(), cut(response.text())));
+            "%s %s: %d %s".formatted(kind, shown(sent), response.status(), shown(response.body())));
       }
     }
     return new Stats(kind, 2 * each, TimeUnit.NANOSECONDS.toMillis(slowest));
@@ -229,11 +230,7 @@ final class MalformedRequests implements Closeable {
   }
 
   private static String shown(byte[] sent) {
-    return cut(new String(sent, StandardCharsets.ISO_8859_1));
-  }
-
-  private static String cut(String text) {
-    return text.length() <= 500 ? text : text.substring(0, 500) + "…";
+    return Ascii.truncate(new String(sent, StandardCharsets.ISO_8859_1), 500, "…");
   }
 
   @Override

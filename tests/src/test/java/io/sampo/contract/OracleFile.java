@@ -1,5 +1,7 @@
 package io.sampo.contract;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.Resources;
 import io.sampo.harness.Json;
 import java.nio.charset.StandardCharsets;
@@ -61,11 +63,40 @@ public record OracleFile(String name, Map<String, List<OracleStep>> scenarios) {
     return new OracleFile(name, scenarios);
   }
 
+  /**
+   * The first line of a file of examples describes their format. Each further line is a scenario.
+   */
   private static List<OracleStep> steps(OracleStep line) {
-    if (OracleExamples.isExplanation(line.json())) {
+    if (line.json().has("about")) {
       return List.of();
     }
-    return OracleExamples.isExample(line.json()) ? OracleExamples.steps(line) : List.of(line);
+    return line.json().has("setup") ? expand(line) : List.of(line);
+  }
+
+  /**
+   * Expands an example: setup requests that must succeed, and one request whose response must
+   * contain the expected fields.
+   */
+  private static List<OracleStep> expand(OracleStep whole) {
+    var line = whole.json();
+    var steps = new ArrayList<OracleStep>();
+    for (var request : line.path("setup")) {
+      var step = step(line, request);
+      step.put("status", "200").put("compare", "status");
+      steps.add(new OracleStep(whole.file(), whole.line(), step));
+    }
+    var judged = step(line, line.path("request"));
+    judged.put("partial", true).set("status", line.path("status"));
+    judged.set("compare", line.path("compare"));
+    judged.putObject("response").set("result", line.path("expected"));
+    steps.add(new OracleStep(whole.file(), whole.line(), judged));
+    return steps;
+  }
+
+  private static ObjectNode step(JsonNode line, JsonNode request) {
+    var step = Json.object("tier", 2, "scenario", line.path("name"));
+    request.properties().forEach(member -> step.set(member.getKey(), member.getValue()));
+    return step;
   }
 
   static OracleStep parse(String file, int line, String text) {

@@ -1,5 +1,6 @@
 package io.sampo.contract;
 
+import com.google.common.base.Ascii;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,11 +18,7 @@ public final class OracleReport {
    *
    * @param difference why it failed, or empty if the responses match
    */
-  public record Outcome(OracleStep step, Optional<String> difference) {
-    public boolean passed() {
-      return difference.isEmpty();
-    }
-  }
+  public record Outcome(OracleStep step, Optional<String> difference) {}
 
   /** Runs files; every scenario starts without collections and aliases. */
   public OracleReport replay(OracleTarget target, List<String> files) throws IOException {
@@ -52,7 +49,7 @@ public final class OracleReport {
   /** Returns the failed steps that match the predicate, in any tier. */
   public List<Outcome> failures(Predicate<OracleStep> steps) {
     return all().stream()
-        .filter(outcome -> !outcome.passed() && steps.test(outcome.step()))
+        .filter(outcome -> outcome.difference().isPresent() && steps.test(outcome.step()))
         .toList();
   }
 
@@ -74,7 +71,8 @@ public final class OracleReport {
     var details = new StringBuilder();
     for (var failure : failures) {
       details.append(failure.step()).append('\n');
-      failure.step().body().ifPresent(body -> details.append("  sent  ").append(cut(body)));
+      var sent = failure.step().body().map(body -> Ascii.truncate(body, 1000, "…"));
+      sent.ifPresent(body -> details.append("  sent  ").append(body).append('\n'));
       details.append("  but   ").append(failure.difference().orElse("")).append("\n");
     }
     return details.toString();
@@ -95,15 +93,12 @@ public final class OracleReport {
 
   private static long count(List<Outcome> outcomes, int tier, boolean passed) {
     return outcomes.stream()
-        .filter(outcome -> outcome.step().tier() == tier && outcome.passed() == passed)
+        .filter(
+            outcome -> outcome.step().tier() == tier && outcome.difference().isEmpty() == passed)
         .count();
   }
 
   private static String row(Object... cells) {
     return "%-20s %14s %7s %14s %7s%n".formatted(cells);
-  }
-
-  private static String cut(String body) {
-    return (body.length() <= 1000 ? body : body.substring(0, 1000) + "…") + "\n";
   }
 }

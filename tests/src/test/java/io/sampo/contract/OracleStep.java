@@ -96,9 +96,7 @@ public record OracleStep(String file, int line, JsonNode json) {
 
   public Map<String, String> headers() {
     var headers = new LinkedHashMap<String, String>();
-    for (var header : json.path("headers").properties()) {
-      headers.put(header.getKey(), header.getValue().asText());
-    }
+    json.path("headers").forEachEntry((name, value) -> headers.put(name, value.asText()));
     return headers;
   }
 

@@ -35,10 +35,8 @@ class QueryOptionsClusterTest extends SharedClusterTestBase {
         {'id':#,'payload':{'user':'u#'},'vector':{'':[#],
          's':{'indices':[0,#],'values':[1,1]},'t':{'indices':[0,#],'values':[1,1]}}}\
         """;
-    ok(
-        "PUT",
-        COLLECTION + "/points?wait=true",
-        Json.points(1, 10, id -> point.replace("#", Integer.toString(id))));
+    var points = Json.points(1, 10, id -> point.replace("#", Integer.toString(id)));
+    cluster.peer(0).upsert(COLLECTION, points);
     return Stream.of(
         dynamicTest("prefetch scores", this::prefetchScoresMirrorTheRequest),
         dynamicTest("batch errors", this::onlyTheFaultyQueriesOfABatchFail),

@@ -1,6 +1,5 @@
 package io.sampo.contract;
 
-import static com.google.common.io.Files.fileTraverser;
 import static io.qdrant.client.PointIdFactory.id;
 import static io.qdrant.client.ValueFactory.value;
 import static io.qdrant.client.VectorsFactory.namedVectors;
@@ -8,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.UpdateMode;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.sampo.harness.GrpcClients;
 import io.sampo.harness.Request;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -190,8 +187,7 @@ class SafeUpdatesContractTest {
     var source = Collection.create("template");
     source.upsert(200, point(1, "upsert"), KEY, "k");
     source.deleteAll();
-    var name = source.call(200, "POST /snapshots", "").at("/result/name").asText();
-    var file = snapshotFile(name);
+    var file = source.snapshot();
     var fork = new Collection("fork");
     fork.call(200, "PUT ", "{'metadata': {'sampo_fork_of': 'template'}}");
     var restored = new Collection("restored");
@@ -216,28 +212,18 @@ class SafeUpdatesContractTest {
     var collection = Collection.create("own-" + byWrites);
     collection.upsert(200, point(1, "upsert"), KEY, "before");
     collection.deleteAll();
-    var name = collection.call(200, "POST /snapshots", "").at("/result/name").asText();
+    var file = collection.snapshot();
     collection.upsert(200, point(2, "upsert"), KEY, "after");
     if (byWrites) {
       collection.call(
           200, "PUT /index?wait=true", "{'field_name': 'a', 'field_schema': 'integer'}");
     }
-    collection.call(
-        200, "PUT /snapshots/recover", "{'location': '%s'}".formatted(snapshotFile(name).toUri()));
+    collection.call(200, "PUT /snapshots/recover", "{'location': '%s'}".formatted(file.toUri()));
 
     collection.upsert(200, point(1, "upsert"), KEY, "before");
     assertThat(collection.count()).isZero();
     collection.upsert(200, point(2, "upsert"), KEY, "after");
     assertThat(collection.count()).isOne();
-  }
-
-  /** {@code Files.walk} would fail if the server deleted a file meanwhile. */
-  private static Path snapshotFile(String name) {
-    return Streams.stream(fileTraverser().breadthFirst(server.folder().toFile()))
-        .map(File::toPath)
-        .filter(path -> path.endsWith(name))
-        .findFirst()
-        .orElseThrow();
   }
 
   @Test
@@ -303,6 +289,12 @@ class SafeUpdatesContractTest {
 
     void deleteAll() {
       call(200, "POST /points/delete?wait=true", "{'filter': {}}");
+    }
+
+    /** Takes a snapshot, and returns its file. */
+    Path snapshot() {
+      var created = call(200, "POST /snapshots", "").at("/result/name").asText();
+      return server.snapshots().resolve(name).resolve(created);
     }
 
     long count() {

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 
 /** A server of this source tree, or of another build, started through {@code bin/sampo}. */
 public final class SampoProcess extends ServerProcess implements Rest {
@@ -33,10 +35,13 @@ public final class SampoProcess extends ServerProcess implements Rest {
   private final Map<String, String> environment;
   private Map<String, String> more = Map.of();
   private List<String> arguments = List.of();
-  private Optional<Path> launcher = launcher();
+  private Path launcher = launcher();
 
   private SampoProcess(Path folder, Map<String, String> environment) {
-    super(folder, FreePortAllocator.next(), FreePortAllocator.next());
+    super(
+        Uncheck.get(() -> Files.createDirectories(folder)),
+        FreePortAllocator.next(),
+        FreePortAllocator.next());
     this.environment = Map.copyOf(environment);
   }
 
@@ -44,23 +49,21 @@ public final class SampoProcess extends ServerProcess implements Rest {
    * Returns the launcher set by the {@code sampo.launcher} property, or else that of this source
    * tree.
    */
-  public static Optional<Path> launcher() {
+  public static Path launcher() {
     var named = System.getProperty("sampo.launcher");
     if (named != null) {
-      return Optional.of(Path.of(named));
+      return Path.of(named);
     }
-    for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
-      var candidate = at.resolve("bin/sampo");
-      if (Files.isExecutable(candidate)) {
-        return Optional.of(candidate);
-      }
-    }
-    return Optional.empty();
+    return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+        .map(folder -> folder.resolve("bin/sampo"))
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("no bin/sampo"));
   }
 
   /** Returns a file of the source tree that the launcher belongs to. */
   public static Path inTree(String path) {
-    return launcher().orElseThrow().resolve("../..").resolve(path).normalize();
+    return launcher().resolve("../..").resolve(path).normalize();
   }
 
   /** Starts a server with the default configuration and waits until it is ready. */
@@ -74,8 +77,8 @@ public final class SampoProcess extends ServerProcess implements Rest {
    * @param environment further variables, such as {@code QDRANT__SERVICE__API_KEY}
    */
   public static SampoProcess start(Path folder, Map<String, String> environment) {
-    var server = new SampoProcess(folder, environment);
-    server.start();
+    var server = launched(folder, environment);
+    server.awaitReady();
     return server;
   }
 
@@ -93,7 +96,7 @@ public final class SampoProcess extends ServerProcess implements Rest {
 
   /** Sets the launcher for later starts, to run another build. */
   public void launcher(Path other) {
-    launcher = Optional.of(other);
+    launcher = other;
   }
 
   /** Sets the command-line arguments for later starts. */
@@ -150,7 +153,7 @@ public final class SampoProcess extends ServerProcess implements Rest {
 
   /** Returns a {@code sampo} command of that launcher, which never builds. */
   public static Program cli(List<String> arguments) {
-    return Program.of(launcher().orElseThrow(), arguments).with("SAMPO_BUILD", "never");
+    return Program.of(launcher(), arguments).with("SAMPO_BUILD", "never");
   }
 
   @Override
@@ -176,7 +179,7 @@ public final class SampoProcess extends ServerProcess implements Rest {
     if (System.getProperty("os.name").equals("Linux")) {
       command.addAll(List.of("env", "--default-signal=INT"));
     }
-    command.add(launcher.orElseThrow(() -> new IllegalStateException("no bin/sampo")).toString());
+    command.add(launcher.toString());
     command.addAll(arguments);
     return command;
   }

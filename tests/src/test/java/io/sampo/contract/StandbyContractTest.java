@@ -13,7 +13,6 @@ import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points;
 import io.sampo.harness.GrpcClients;
 import io.sampo.harness.Waits;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,10 +38,10 @@ class StandbyContractTest {
 
   @Test
   void servesReadsAndRejectsEveryChangeUntilItIsPromoted(@TempDir Path folder) throws Exception {
-    try (var source = SampoProcess.start(Files.createDirectory(folder.resolve("source")));
+    try (var source = SampoProcess.start(folder.resolve("source"));
         var standby =
             SampoProcess.start(
-                Files.createDirectory(folder.resolve("standby")),
+                folder.resolve("standby"),
                 Map.of("QDRANT__REMOTES__EAST__URLS", source.url().toString()));
         var primary = GrpcClients.official(source.grpcPort());
         var client = GrpcClients.official(standby.grpcPort())) {

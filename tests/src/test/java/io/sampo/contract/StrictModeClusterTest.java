@@ -21,11 +21,8 @@ class StrictModeClusterTest extends SharedClusterTestBase {
   @Test
   void limitsHoldAtEveryPeer() {
 
-    var settings =
-        "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2,"
-            + "'strict_mode_config':{'enabled':true,'max_points_count':6,"
-            + "'max_query_limit':3}}";
-    assertThat(cluster.peer(0).put("/collections/c", settings).text()).contains("true");
+    var settings = "'strict_mode_config':{'enabled':true,'max_points_count':6,'max_query_limit':3}";
+    assertThat(cluster.peer(0).create("c", "'shard_number':2", settings).text()).contains("true");
     for (int id = 0; id < 6; id++) {
       assertThat(upsert(0, id).status()).as(Integer.toString(id)).isEqualTo(200);
     }

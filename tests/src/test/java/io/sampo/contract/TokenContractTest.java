@@ -59,8 +59,7 @@ class TokenContractTest {
       admin().call("POST", path + "/points/count", filter);
     }
     for (var alias : List.of("named", "unnamed")) {
-      var action = "{'create_alias': {'collection_name': 'mine', 'alias_name': '" + alias + "'}}";
-      admin().call("POST", "/collections/aliases", "{'actions': [" + action + "]}");
+      admin().alias(alias, "mine").require(200);
     }
   }
 

@@ -30,11 +30,8 @@ class UsageClusterTest extends ClusterTestBase {
     var cluster = clusters.shared();
     var reporting = cluster.peer(0);
     // With a second replica, a slow read would also go there, and be counted twice.
-    var collection =
-        """
-        {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 3, "replication_factor": 1}
-        """;
-    assertThat(ask(reporting, "PUT", "/collections/c", collection).has("usage")).isFalse();
+    var created = reporting.create("c", "'shard_number': 3, 'replication_factor': 1");
+    assertThat(created.json().has("usage")).isFalse();
     var points = Json.points(0, COUNT, "{\"id\":%d,\"vector\":[1,2]}"::formatted);
     var query = "{\"query\":[1,0]}";
 

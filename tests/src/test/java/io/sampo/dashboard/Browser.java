@@ -53,9 +53,10 @@ final class Browser implements AutoCloseable {
   }
 
   /** Opens a route such as {@code points?collection=a}, closing any dialog. */
-  void open(URI server, String route) {
+  Region open(URI server, String route) {
     driver.executeScript("document.querySelector('dialog')?.close()");
     driver.get(server + "/dashboard/#/" + route);
+    return page();
   }
 
   void restartSession() {

@@ -278,10 +278,7 @@ class DashboardAccuracyTest extends DashboardTestBase {
 
   @Test
   void aTokenForAnAliasSeesItsCollectionUnderThatName() {
-    peer.call(
-        "POST",
-        "/collections/aliases",
-        "{'actions': [{'create_alias': {'collection_name': 'shop', 'alias_name': 'store'}}]}");
+    peer.alias("store", "shop").require(200);
     var access = List.of(Map.of("collection", "store", "access", "rw"));
     var page = open("collections").click("Sign out");
     signIn(JWT.create().withClaim("access", access).sign(Algorithm.HMAC256(KEY)));

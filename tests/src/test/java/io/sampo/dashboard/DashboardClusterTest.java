@@ -413,8 +413,7 @@ class DashboardClusterTest extends DashboardTestBase {
   }
 
   private static Browser.Region open(String route) {
-    browser.open(first.process().url(), route);
-    return browser.page();
+    return browser.open(first.process().url(), route);
   }
 
   /** Opens the shard map with only this collection. */

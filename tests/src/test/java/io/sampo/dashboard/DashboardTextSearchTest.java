@@ -143,8 +143,9 @@ class DashboardTextSearchTest extends DashboardTestBase {
                   'bm25': {'text': '%2$s', 'model': 'qdrant/bm25'}, 'dense': {'text': '%2$s', 'model': 'mock/m'}}}\
                 """
                     .formatted(id, TEXTS.get(id))));
-    browser.open(server.url(), "points?collection=" + collection);
-    return browser.page().shows("4 points in " + collection, "Point 3");
+    return browser
+        .open(server.url(), "points?collection=" + collection)
+        .shows("4 points in " + collection, "Point 3");
   }
 
   private static void put(String path, String json) {

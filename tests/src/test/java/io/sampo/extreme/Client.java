@@ -44,10 +44,6 @@ final class Client implements AutoCloseable {
     channel = GrpcClients.channel(server.grpcPort());
   }
 
-  URI url() {
-    return url;
-  }
-
   Map<String, ServiceDescriptor> services() {
     return new ReflectedServices(channel).all();
   }

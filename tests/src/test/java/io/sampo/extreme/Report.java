@@ -1,5 +1,6 @@
 package io.sampo.extreme;
 
+import com.google.common.base.Ascii;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,9 +42,9 @@ final class Report {
     } else if (outcome.kind() == Outcome.Kind.TRUNCATED) {
       truncated.add(request.describe());
     }
-    var error = outcome.status() + " " + start(outcome.text(), MAX_MESSAGE_CHARS);
-    if (outcome.kind() == Outcome.Kind.FAILED
-        && reportedErrors.add(start(error.replaceAll("\\d+", "0"), DISTINCT_MESSAGE_CHARS))) {
+    var error = outcome.status() + " " + Ascii.truncate(outcome.text(), MAX_MESSAGE_CHARS, "");
+    var form = Ascii.truncate(error.replaceAll("\\d+", "0"), DISTINCT_MESSAGE_CHARS, "");
+    if (outcome.kind() == Outcome.Kind.FAILED && reportedErrors.add(form)) {
       fault(error + "\n    for " + request.describe());
     }
     if (isVerbose) {
@@ -80,9 +81,5 @@ final class Report {
   synchronized String summary() {
     return "%d requests, %d s of server CPU, %s"
         .formatted(requests, serverCpuTime.toSeconds(), statuses);
-  }
-
-  private static String start(String text, int maxChars) {
-    return text.substring(0, Math.min(text.length(), maxChars));
   }
 }

@@ -17,8 +17,8 @@ record RestEndpoint(String method, String path, JsonNode operation, ApiSchemas s
   private static final String COLLECTION = "/collections/{collection_name}";
 
   /**
-   * Routes that take a URL or an archive, which {@link SnapshotRoundTrip} covers with the node's
-   * own, and those that need a cluster, would block all writes or would start recurring work.
+   * Routes that take a URL or an archive, which {@link Workload} covers with the node's own, and
+   * those that need a cluster, would block all writes or would start recurring work.
    */
   private static final Pattern EXCLUDED =
       Pattern.compile(

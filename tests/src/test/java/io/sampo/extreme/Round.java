@@ -78,7 +78,7 @@ final class Round {
     ledger.create(client);
     var endpoints = new ArrayList<>(RestEndpoint.all(schemas));
     endpoints.addAll(GrpcEndpoint.all(client.services()));
-    return new Workload(endpoints, fixtures, ledger, client.url());
+    return new Workload(endpoints, fixtures, ledger, server.url());
   }
 
   private static void send(Workload workload, SplittableRandom seeds, int requests, Sender sender) {

@@ -1,6 +1,7 @@
 package io.sampo.extreme;
 
 import io.sampo.extreme.Endpoint.Effect;
+import io.sampo.harness.Json;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +44,7 @@ final class Workload {
     int ticket = random.nextInt(4000);
     if (ticket < 1) {
       return new Step(
-          false,
-          sender ->
-              SnapshotRoundTrip.run(fixtures.small(draw), fixtures.scratch(draw), node, sender));
+          false, sender -> copyBySnapshot(fixtures.small(draw), fixtures.scratch(draw), sender));
     }
     if (ticket < 160) {
       return new Step(false, sender -> ledger.write(draw, sender));
@@ -91,6 +90,20 @@ final class Workload {
   private Request readOfAllWideVectors(Draw draw) {
     var path = fixtures.wide().path() + draw.pick(List.of("/points/query", "/points/scroll"));
     return new Request.Rest("POST", path, Map.of("limit", 999_999_999, "with_vector", true));
+  }
+
+  /** Takes a snapshot of one collection and recovers another from it, by a URL of the node. */
+  private void copyBySnapshot(Target source, Target destination, Sender sender) {
+    var created = sender.fetch(new Request.Rest("POST", source.path() + "/snapshots", null));
+    if (!created.succeeded()) {
+      return;
+    }
+    var name = Json.parse(created.text()).at("/result/name").asText();
+    var snapshot = source.path() + "/snapshots/" + Target.encode(name);
+    var location = Map.of("location", node + snapshot);
+    sender.send(new Request.Rest("DELETE", destination.path(), null));
+    sender.send(new Request.Rest("PUT", destination.path() + "/snapshots/recover", location));
+    sender.send(new Request.Rest("DELETE", snapshot, null));
   }
 
   private Request generate(Effect effect, Draw draw, Target target) {

@@ -7,9 +7,9 @@ import io.sampo.harness.Json;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Waits;
-import io.sampo.peers.ClusterTestBase;
-import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
+import io.sampo.peers.SharedClusterTestBase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the points end up as the responses to concurrent, failed and retried writes said. */
 @Tag("long")
-class AcknowledgedWriteClusterTest extends ClusterTestBase {
+class AcknowledgedWriteClusterTest extends SharedClusterTestBase {
   private static final int LEADER_CHANGES = 4;
   private static final String DEFAULT = "{}";
   private static final String LINEARIZABLE = "{'sampo_consistency': 'linearizable'}";
@@ -34,20 +34,17 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void concurrentEditsOfNestedKeysAreAllKept() {
-    var cluster = clusters.shared();
-    for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
+    for (var collection : bothConsistencies(1, 3, 2)) {
       write(collection, cluster.peer(0), POINTS, 1);
       for (long point : POINTS) {
         var path = collection.path() + "/points/payload?wait=true&ordering=" + ordering(point);
         var statuses =
-            race(
-                cluster,
-                peer ->
-                    Request.of(
-                        "POST",
-                        path,
-                        "{'payload': {'f%d': 1}, 'key': 'nested', 'points': [%d]}"
-                            .formatted(peer.number(), point)));
+            race(peer ->
+                Request.of(
+                    "POST",
+                    path,
+                    "{'payload': {'f%d': 1}, 'key': 'nested', 'points': [%d]}"
+                        .formatted(peer.number(), point)));
         assertThat(statuses).containsExactly(200, 200, 200);
       }
 
@@ -61,19 +58,16 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void aClaimThroughThreePeersHasOneWinner() {
-    var cluster = clusters.shared();
-    for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
+    for (var collection : bothConsistencies(1, 3, 2)) {
       long unclaimed = 100;
 
       for (long point : POINTS) {
         for (var kind : List.of(Kind.INSERT, Kind.SET_N_IF, Kind.UPSERT_IF)) {
           var statuses =
-              race(
-                  cluster,
-                  peer ->
-                      new PointWrite(kind, Set.of(point), peer.number() + 1, unclaimed)
-                          .request(collection.name(), "wait=true&ordering=" + ordering(point))
-                          .requiringChange());
+              race(peer ->
+                  new PointWrite(kind, Set.of(point), peer.number() + 1, unclaimed)
+                      .request(collection.name(), "wait=true&ordering=" + ordering(point))
+                      .requiringChange());
 
           assertThat(statuses).as("%s", kind).containsExactlyInAnyOrder(200, 409, 409);
           for (var peer : cluster.peers()) {
@@ -87,8 +81,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void claimsHaveOneWinnerWhileTheLeadersReplicaIsDroppedAndAdded() {
-    var cluster = clusters.shared();
-    for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
+    for (var collection : bothConsistencies(1, 3, 2)) {
       var leader = collection.firstLeader();
       var other = cluster.others(leader).getFirst();
       var changes =
@@ -102,7 +95,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
       var claims = new ArrayList<List<Integer>>();
       while (!changes.isDone()) {
         long point = claims.size();
-        claims.add(race(cluster, peer -> claim(collection, peer, point, ordering(point))));
+        claims.add(race(peer -> claim(collection, peer, point, ordering(point))));
       }
       changes.join();
 
@@ -116,17 +109,17 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void strongClaimsHaveOneWinnerInAPartition() {
-    var cluster = clusters.sharedCuttable();
-    for (var collection : bothConsistencies(cluster, 1, 3, 1)) {
+    Clusters.requireLoopbackNetwork();
+    for (var collection : bothConsistencies(1, 3, 1)) {
       var leader = collection.firstLeader();
-      sendUntilOk(cluster, leader, claim(collection, leader, 0, "strong")); // elects it
+      sendUntilOk(leader, claim(collection, leader, 0, "strong")); // elects it
       cluster.network().isolate(leader.number());
       delete(collection, cluster.others(leader).getFirst(), Set.of(0L));
 
       // The isolated leader rejects its first writes anyway, until it has given up on the others.
       var claims =
           LongStream.rangeClosed(1, 3)
-              .mapToObj(point -> race(cluster, peer -> claim(collection, peer, point, "strong")))
+              .mapToObj(point -> race(peer -> claim(collection, peer, point, "strong")))
               .toList();
 
       cluster.network().heal();
@@ -139,7 +132,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void byDefaultAMinorityServesStaleReadsAndGrantsASecondClaim() {
-    var cluster = clusters.sharedCuttable();
+    Clusters.requireLoopbackNetwork();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1, DEFAULT);
     var isolated = cluster.peer(0);
     var connected = cluster.peer(1);
@@ -148,9 +141,9 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
       delete(collection, peer, Set.of(0L));
     }
 
-    sendUntilOk(cluster, connected, claim(collection, connected, 1, "weak"));
-    assertThat(read(collection, isolated)).isEmpty();
-    sendUntilOk(cluster, isolated, claim(collection, isolated, 1, "weak"));
+    sendUntilOk(connected, claim(collection, connected, 1, "weak"));
+    assertThat(collection.awaitPoints(isolated, POINTS)).isEmpty();
+    sendUntilOk(isolated, claim(collection, isolated, 1, "weak"));
 
     cluster.network().heal();
     awaitRecovery(collection);
@@ -159,31 +152,30 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void aFailedDeleteDoesNotRunWhenItsLeaderResumes() {
-    var cluster = clusters.shared();
-    for (var collection : bothConsistencies(cluster, 1, 3, 2)) {
+    for (var collection : bothConsistencies(1, 3, 2)) {
       var leader = collection.firstLeader();
       var client = cluster.others(leader).getFirst();
       var options = "wait=true&ordering=medium";
       var upsert = new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), options);
       var delete = new PointWrite(Kind.DELETE_IF, POINTS, 0, 1).request(collection.name(), options);
-      sendUntilOk(cluster, client, upsert);
+      sendUntilOk(client, upsert);
 
       leader.pause();
-      sendUntilOk(cluster, client, delete);
-      sendUntilOk(cluster, client, upsert);
+      sendUntilOk(client, delete);
+      sendUntilOk(client, upsert);
       leader.resume();
 
       awaitRecovery(collection);
       for (var peer : cluster.peers()) {
-        assertThat(read(collection, peer).keySet()).isEqualTo(POINTS);
+        assertThat(collection.awaitPoints(peer, POINTS).keySet()).isEqualTo(POINTS);
       }
     }
   }
 
   @Test
   void anInternalRetryDoesNotReviveADeletedPoint() {
-    var cluster = clusters.sharedCuttable();
-    for (var collection : bothConsistencies(cluster, 1, 2, 1)) {
+    Clusters.requireLoopbackNetwork();
+    for (var collection : bothConsistencies(1, 2, 1)) {
       var holders = collection.holders();
       var entry = cluster.others(holders.getFirst(), holders.getLast()).getFirst();
       delete(collection, entry, POINTS); // opens the connections
@@ -195,20 +187,19 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
       var pending = Waits.start(() -> entry.send(upsert));
       cluster.awaitTrue(
           "upserted points",
-          () -> !read(collection, holders.getFirst()).isEmpty() || pending.isDone());
+          () -> !collection.awaitPoints(holders.getFirst(), POINTS).isEmpty() || pending.isDone());
       delete(collection, holders.getFirst(), POINTS);
       pending.join();
       cluster.network().heal();
 
       awaitRecovery(collection);
-      assertThat(read(collection, entry)).isEmpty();
+      assertThat(collection.awaitPoints(entry, POINTS)).isEmpty();
     }
   }
 
   @Test
   void anIdempotencyKeySurvivesTheKillOfItsLeader() {
-    var cluster = clusters.shared();
-    var collections = bothConsistencies(cluster, 3, 3, 1);
+    var collections = bothConsistencies(3, 3, 1);
     var leader = collections.getFirst().firstLeader();
     var requests = collections.stream().map(one -> writeWithKeysThenDelete(one, leader)).toList();
 
@@ -222,8 +213,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void anIdempotencyKeySurvivesAMove() {
-    var cluster = clusters.shared();
-    for (var collection : bothConsistencies(cluster, 1, 1, 1)) {
+    for (var collection : bothConsistencies(1, 1, 1)) {
       var source = collection.holders().getFirst();
       var target = cluster.others(source).getFirst();
       var requests = writeWithKeysThenDelete(collection, source);
@@ -238,8 +228,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void anIdempotencyKeySurvivesAResharding() {
-    var cluster = clusters.shared();
-    for (var collection : bothConsistencies(cluster, 2, 2, 1)) {
+    for (var collection : bothConsistencies(2, 2, 1)) {
       var requests = writeWithKeysThenDelete(collection, cluster.peer(0));
 
       for (int shards : List.of(3, 1)) {
@@ -254,7 +243,6 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
   @Test
   void tooFewInSyncReplicasRejectAWriteWithoutEffect() {
-    var cluster = clusters.shared();
     var collection = ReplicatedCollection.create(cluster, 1, 2, 1, "{'sampo_min_in_sync': 2}");
     var survivor = collection.holders().getFirst();
     var victim = collection.holders().getLast();
@@ -278,13 +266,13 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
     victim.start();
     awaitRecovery(collection);
-    sendUntilOk(cluster, survivor, probe);
-    assertThat(read(collection, survivor)).isEmpty();
+    sendUntilOk(survivor, probe);
+    assertThat(collection.awaitPoints(survivor, POINTS)).isEmpty();
   }
 
   @Test
   void aMinorityRejectsLinearizableReadsAndWritesWhileTheMajorityServes() {
-    var cluster = clusters.sharedCuttable();
+    Clusters.requireLoopbackNetwork();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1, LINEARIZABLE);
     var readPath = "/collections/%s/points/1?timeout=2".formatted(collection.name());
     var stray =
@@ -301,38 +289,36 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
 
       cluster.network().heal();
       awaitRecovery(collection);
-      assertThat(read(collection, isolated))
+      assertThat(collection.awaitPoints(isolated, POINTS))
           .containsEntry(1L, new ExpectedPoint(value, Map.of("n", value)));
     }
   }
 
-  private static List<ReplicatedCollection> bothConsistencies(
-      LocalCluster cluster, int shards, int copies, int factor) {
+  private List<ReplicatedCollection> bothConsistencies(int shards, int copies, int factor) {
     return List.of(
         ReplicatedCollection.create(cluster, shards, copies, factor, DEFAULT),
         ReplicatedCollection.create(cluster, shards, copies, factor, LINEARIZABLE));
   }
 
   /** Returns a request that inserts the point with the peer's number plus one, or gets 409. */
-  private static Request claim(
-      ReplicatedCollection collection, Peer peer, long point, String ordering) {
+  private Request claim(ReplicatedCollection collection, Peer peer, long point, String ordering) {
     return new PointWrite(Kind.INSERT, Set.of(point), peer.number() + 1, 0)
         .request(collection.name(), "wait=true&timeout=2&ordering=" + ordering)
         .requiringChange();
   }
 
   /** Alternates between the orderings. */
-  private static String ordering(long point) {
+  private String ordering(long point) {
     return List.of("weak", "medium", "strong").get((int) (point % 3));
   }
 
   /** If all claims failed, one of them may still have taken effect. */
-  private static void assertAtMostOneWinner(
+  private void assertAtMostOneWinner(
       ReplicatedCollection collection, long point, List<Integer> statuses) {
     var what = "%s, point %d, %s".formatted(collection.name(), point, statuses);
     assertThat(Collections.frequency(statuses, 200)).as(what).isLessThan(2);
     if (statuses.contains(200)) {
-      assertThat(collection.number(collection.cluster().peer(0), point))
+      assertThat(collection.number(cluster.peer(0), point))
           .as(what)
           .contains(statuses.indexOf(200) + 1L);
     }
@@ -342,7 +328,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
    * Returns requests that succeeded. If they ran again, the upsert would revive the points and the
    * claim would get 409.
    */
-  private static List<Request> writeWithKeysThenDelete(ReplicatedCollection collection, Peer peer) {
+  private List<Request> writeWithKeysThenDelete(ReplicatedCollection collection, Peer peer) {
     var requests =
         List.of(
             collection.request(Kind.UPSERT, POINTS, 1).withKey("upsert"),
@@ -350,16 +336,16 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
                 .request(collection.name(), "wait=true")
                 .requiringChange()
                 .withKey("claim"));
-    requests.forEach(request -> sendUntilOk(collection.cluster(), peer, request));
+    requests.forEach(request -> sendUntilOk(peer, request));
     delete(collection, peer, POINTS);
     return requests;
   }
 
-  private static void assertRepetitionHasNoEffect(
+  private void assertRepetitionHasNoEffect(
       ReplicatedCollection collection, Peer peer, List<Request> requests) {
     for (var request : requests) {
-      sendUntilOk(collection.cluster(), peer, request);
-      assertThat(read(collection, peer))
+      sendUntilOk(peer, request);
+      assertThat(collection.awaitPoints(peer, POINTS))
           .as("%s after %s", collection.name(), request.headers())
           .isEmpty();
     }
@@ -368,7 +354,7 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
   /**
    * Sends a request to each peer at the same time, and returns the statuses in the peers' order.
    */
-  private static List<Integer> race(LocalCluster cluster, Function<Peer, Request> request) {
+  private List<Integer> race(Function<Peer, Request> request) {
     var responses =
         cluster.peers().stream()
             .map(peer -> Waits.start(() -> peer.send(request.apply(peer))))
@@ -376,27 +362,22 @@ class AcknowledgedWriteClusterTest extends ClusterTestBase {
     return responses.stream().map(response -> response.join().requireArrival().status()).toList();
   }
 
-  private static void write(
-      ReplicatedCollection collection, Peer peer, Set<Long> points, long value) {
-    sendUntilOk(collection.cluster(), peer, collection.request(Kind.UPSERT, points, value));
+  private void write(ReplicatedCollection collection, Peer peer, Set<Long> points, long value) {
+    sendUntilOk(peer, collection.request(Kind.UPSERT, points, value));
   }
 
-  private static void delete(ReplicatedCollection collection, Peer peer, Set<Long> points) {
-    sendUntilOk(collection.cluster(), peer, collection.request(Kind.DELETE, points, 0));
+  private void delete(ReplicatedCollection collection, Peer peer, Set<Long> points) {
+    sendUntilOk(peer, collection.request(Kind.DELETE, points, 0));
   }
 
   /** Repeats a request after a server error, as clients do. */
-  private static void sendUntilOk(LocalCluster cluster, Peer peer, Request request) {
+  private void sendUntilOk(Peer peer, Request request) {
     Supplier<Response> attempt = () -> peer.send(request).requireArrival();
     cluster.await("response to " + request, attempt, one -> one.status() < 500).require(200);
   }
 
-  private static Map<Long, ExpectedPoint> read(ReplicatedCollection collection, Peer peer) {
-    return collection.awaitPoints(peer, POINTS);
-  }
-
-  private static void awaitRecovery(ReplicatedCollection collection) {
-    collection.cluster().awaitAgreement();
+  private void awaitRecovery(ReplicatedCollection collection) {
+    cluster.awaitAgreement();
     collection.awaitRecovery();
   }
 }

@@ -36,17 +36,12 @@ final class ChangeConsumer {
   private Optional<String> cursor = Optional.empty();
   private String lastError = "none";
 
-  private ChangeConsumer(ReplicatedCollection collection, List<Peer> peers, long seed) {
+  /** Gets the first cursor. The consumer reads on once it is started or checked. */
+  ChangeConsumer(ReplicatedCollection collection, List<Peer> peers, long seed) {
     this.collection = collection;
     this.peers = List.copyOf(peers);
     this.dice = new Dice(seed * 104_729L);
-  }
-
-  /** Returns a consumer that has its first cursor. It reads on once it is started or checked. */
-  static ChangeConsumer subscribe(ReplicatedCollection collection, List<Peer> peers, long seed) {
-    var consumer = new ChangeConsumer(collection, peers, seed);
-    collection.cluster().awaitTrue("a cursor", consumer::read);
-    return consumer;
+    collection.cluster().awaitTrue("a cursor", this::read);
   }
 
   void start(Workers workers) {
@@ -78,7 +73,7 @@ final class ChangeConsumer {
       long id = change.path("id").asLong();
       var state =
           change.path("op").asText().equals("upsert")
-              ? Optional.of(PointReads.point(change))
+              ? Optional.of(ExpectedPoint.of(change))
               : Optional.<ExpectedPoint>empty();
       copy.compute(id, (_, _) -> state.orElse(null));
       received
@@ -96,11 +91,10 @@ final class ChangeConsumer {
    */
   List<ConsistencyViolation> check(History history, boolean mayLoseHistory) {
     if (!Patience.alert(Waits.LIMIT).allows(this::isEqual)) {
-      violations.add(
-          ConsistencyViolation.of(
-              Kind.UNEQUAL,
-              "the consumer has %s, the collection %s; last error: %s"
-                  .formatted(copy, scroll(), lastError)));
+      var text =
+          "the consumer has %s, the collection %s; last error: %s"
+              .formatted(copy, scroll(), lastError);
+      violations.add(ConsistencyViolation.of(Kind.UNEQUAL, text));
     }
     if (!mayLoseHistory) {
       gaps.forEach(text -> violations.add(ConsistencyViolation.of(Kind.GAP, text)));

@@ -43,9 +43,8 @@ class CopiedAnewClusterTest extends ClusterTestBase {
   void theOnlyCompleteReplicaFailsNoReadWhileItIsCopied() {
     var cluster = withoutHistory();
     var collection = ReplicatedCollection.create(cluster, 1, 2, 1);
-    var hosts = collection.holders();
-    var source = hosts.getFirst();
-    var away = hosts.getLast();
+    var source = collection.holders().getFirst();
+    var away = collection.holders().getLast();
     try (var load = new Load(collection, List.of(source))) {
       cluster.awaitTrue("copy", () -> isCopiedAfterAnAbsence(collection, away));
       load.check(List.of());
@@ -83,7 +82,7 @@ class CopiedAnewClusterTest extends ClusterTestBase {
   private static Response upsertWithMore(ReplicatedCollection collection, int point) {
     var body =
         "{'points': [{'id': %d, 'vector': {'': %s, 'more': [1, 2]}, 'payload': {'n': 2}}]}"
-            .formatted(point, PointReads.vector(2));
+            .formatted(point, ExpectedPoint.vectorOf(2));
     return collection.cluster().peer(0).put(collection.path() + "/points?wait=true", body);
   }
 }

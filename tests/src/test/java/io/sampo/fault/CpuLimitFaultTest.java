@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,10 +21,6 @@ import org.junit.jupiter.api.Timeout;
 class CpuLimitFaultTest extends ClusterTestBase {
   private static final double CORES = Double.parseDouble(System.getProperty("sampo.cores", "0.25"));
   private static final Duration LIMIT = Duration.ofMinutes(10);
-  private static final String COLLECTION =
-      """
-      {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 3, "replication_factor": 2}\
-      """;
 
   /** What a peer logs if it gives up on another, or on its place in the control cluster. */
   private static final String[] ALARMS = {
@@ -46,7 +41,7 @@ class CpuLimitFaultTest extends ClusterTestBase {
   void threeSlowPeersFormRestartAndServeWithoutAnErrorOrAFalseAlarm() throws IOException {
     var peers = clusters.direct(3).peers();
     for (var peer : peers) {
-      limits.add(CpuLimit.install(peer, CORES));
+      limits.add(new CpuLimit(peer, CORES));
     }
     startTogether(peers, "first");
     var members = peers.getFirst().view().orElseThrow().peers();
@@ -54,11 +49,8 @@ class CpuLimitFaultTest extends ClusterTestBase {
     for (var peer : peers) {
       var others = peers.stream().filter(other -> !other.equals(peer)).toList();
       peer.terminate();
-      var started =
-          CompletableFuture.runAsync(() -> {
-            peer.launch();
-            peer.process().awaitReady(LIMIT);
-          });
+      peer.launch();
+      var started = Waits.run(() -> peer.process().awaitReady(LIMIT));
       while (!started.isDone()) {
         serve(others);
       }
@@ -67,10 +59,7 @@ class CpuLimitFaultTest extends ClusterTestBase {
       assertThat(lastRun(peer)).doesNotContain(ALARMS);
     }
 
-    peers.stream()
-        .map(peer -> Waits.run(peer::terminate))
-        .toList()
-        .forEach(CompletableFuture::join);
+    Waits.inParallel(peers, Peer::terminate);
     startTogether(peers, "second");
 
     assertThat(peers)
@@ -84,7 +73,7 @@ class CpuLimitFaultTest extends ClusterTestBase {
   private void startTogether(List<Peer> peers, String collection) {
     peers.forEach(Peer::launch);
     peers.forEach(peer -> peer.process().awaitReady(LIMIT));
-    peers.getLast().call("PUT", "/collections/" + collection, COLLECTION);
+    peers.getLast().create(collection, "'shard_number': 3, 'replication_factor': 2").require(200);
     for (int round = 0; round < 10; round++) {
       serve(peers);
     }

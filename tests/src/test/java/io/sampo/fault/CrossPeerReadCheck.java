@@ -35,24 +35,18 @@ final class CrossPeerReadCheck {
 
   private final ReplicatedCollection collection;
 
-  private CrossPeerReadCheck(ReplicatedCollection collection) {
-    this.collection = collection;
-  }
-
   /**
    * Creates the collection. Each peer writes a share of the points, and one creates a payload
    * index.
    */
-  static CrossPeerReadCheck create(LocalCluster cluster) {
+  CrossPeerReadCheck(LocalCluster cluster) {
     var peers = cluster.peers();
-    var collection = ReplicatedCollection.create(cluster, peers.size(), 2, 2);
+    collection = ReplicatedCollection.create(cluster, peers.size(), 2, 2);
     for (int point = 1; point <= POINTS; point++) {
       var ordering = point % 3 == 0 ? "strong" : "weak";
       collection.upsert(peers.get(point % peers.size()), point, point, ordering).require(200);
     }
-    var index = "{'field_name': 'n', 'field_schema': 'integer'}";
-    peers.getLast().call("PUT", collection.path() + "/index?wait=true", index);
-    return new CrossPeerReadCheck(collection);
+    peers.getLast().index(collection.path(), "n", "integer");
   }
 
   /** Sends every read to every peer, and fails if their responses differ. */

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class DiskFullFaultTest extends ClusterTestBase {
   private static final String SIZE = "112m";
   private static final long MOSTLY_FREE_BYTES = 80 << 20;
-  private static final String POINTS = "/collections/c/points";
+  private static final String COLLECTION = "/collections/c";
+  private static final String POINTS = COLLECTION + "/points";
   private static final String INDEX = "{'field_name': 'n', 'field_schema': 'integer'}";
   private static final String EDIT_BY_FILTER =
       "{'payload': {'n': 1}, 'filter': {'must': [{'has_id': [0]}]}}";
@@ -30,21 +31,19 @@ class DiskFullFaultTest extends ClusterTestBase {
   private final Random random = new Random(1);
   private final List<SmallDisk> disks = new ArrayList<>();
 
-  private void start(LocalCluster cluster) {
+  private LocalCluster start(int size) {
+    var cluster = clusters.direct(size);
     for (var peer : cluster.peers()) {
       disks.add(peer.installDisk(SIZE));
     }
     cluster.start();
-    assertThat(create(cluster.peer(0), "c", cluster.peers().size())).isEqualTo(200);
+    assertThat(create(cluster.peer(0), "c", size)).isEqualTo(200);
+    return cluster;
   }
 
   private static int create(Peer peer, String name, int replicas) {
-    return peer.put(
-            "/collections/" + name,
-            "{'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1, 'replication_factor': %d}"
-                .formatted(replicas))
-        .requireArrival()
-        .status();
+    var settings = "'shard_number': 1, 'replication_factor': " + replicas;
+    return peer.create(name, settings).requireArrival().status();
   }
 
   private int upsert(Peer peer, int batch) {
@@ -70,10 +69,6 @@ class DiskFullFaultTest extends ClusterTestBase {
     return peer.post(POINTS + "/delete?wait=true", selector).requireArrival().status();
   }
 
-  private static long count(Peer peer) {
-    return peer.call("POST", POINTS + "/count", "{}").findPath("count").asLong(-1);
-  }
-
   private static List<String> states(Peer peer) {
     return peer.read("/collections/c/cluster").findValuesAsText("state");
   }
@@ -91,8 +86,7 @@ class DiskFullFaultTest extends ClusterTestBase {
 
   @Test
   void aNodeWhoseReserveWasTakenNamesTheDiskAndReturnsWithTheSpace() {
-    var cluster = clusters.direct(1);
-    start(cluster);
+    var cluster = start(1);
     var node = cluster.peer(0);
     assertThat(upsert(node, 0)).isEqualTo(200);
 
@@ -103,7 +97,7 @@ class DiskFullFaultTest extends ClusterTestBase {
       status = node.put("/cluster/metadata/keys/k?wait=true", value).requireArrival().status();
     }
     assertThat(status).isEqualTo(507);
-    assertThat(count(node)).isEqualTo(BATCH);
+    assertThat(node.count(COLLECTION)).isEqualTo(BATCH);
 
     node.kill();
     disks.getFirst().fill();
@@ -113,20 +107,19 @@ class DiskFullFaultTest extends ClusterTestBase {
 
     disks.getFirst().empty();
     node.start();
-    assertThat(count(node)).isEqualTo(BATCH);
+    assertThat(node.count(COLLECTION)).isEqualTo(BATCH);
   }
 
   @Test
   void aNodeThatAnotherProcessHasFilledRestartsAndFreesDeletedPoints() {
-    var cluster = clusters.direct(1);
-    start(cluster);
+    var cluster = start(1);
     var node = cluster.peer(0);
     int batches = fillByUpserts(cluster);
     node.kill();
     disks.getFirst().fill();
     node.start();
     cluster.awaitTrue("a ready node", node::isReady);
-    assertThat(count(node)).isEqualTo((long) batches * BATCH);
+    assertThat(node.count(COLLECTION)).isEqualTo(batches * BATCH);
 
     disks.getFirst().fill();
     assertThat(upsert(node, 0)).isEqualTo(507);
@@ -135,17 +128,16 @@ class DiskFullFaultTest extends ClusterTestBase {
     assertThat(delete(node, "{'filter': {}}")).isEqualTo(200);
 
     cluster.awaitTrue("an upsert", () -> upsert(node, 0) == 200);
-    assertThat(count(node)).isEqualTo(BATCH);
+    assertThat(node.count(COLLECTION)).isEqualTo(BATCH);
     assertThat(node.logs("\tat ")).as("a stack trace").isFalse();
   }
 
   @Test
   void writesGoPastAFullPeerAndMarkNoReplicaDeadWhenAllAreFull() {
-    var cluster = clusters.direct(3);
-    start(cluster);
+    var cluster = start(3);
     int batches = fillByUpserts(cluster);
     assertThat(states(cluster.peer(0))).containsExactly("Active", "Active", "Active");
-    assertThat(count(cluster.peer(1))).isEqualTo((long) batches * BATCH);
+    assertThat(cluster.peer(1).count(COLLECTION)).isEqualTo(batches * BATCH);
     assertThat(delete(cluster.peer(2), "{'filter': {}}")).isEqualTo(200);
     cluster.awaitTrue(
         "the space of the deleted points",
@@ -159,7 +151,7 @@ class DiskFullFaultTest extends ClusterTestBase {
       assertThat(delete(peer, "{'points': [%d]}".formatted(1 + peer.number()))).isEqualTo(200);
     }
     for (var peer : cluster.peers()) {
-      assertThat(count(peer)).isEqualTo(BATCH - 3);
+      assertThat(peer.count(COLLECTION)).isEqualTo(BATCH - 3);
       assertThat(states(peer)).containsExactly("Active", "Active", "Active");
     }
     disks.forEach(SmallDisk::empty);
@@ -177,7 +169,7 @@ class DiskFullFaultTest extends ClusterTestBase {
       disk.empty();
       cluster.awaitTrue(
           "the recovery of its replica", () -> states(full).stream().allMatch("Active"::equals));
-      assertThat(count(full)).isEqualTo(2 * BATCH);
+      assertThat(full.count(COLLECTION)).isEqualTo(2 * BATCH);
     }
     cluster.awaitAgreement();
     for (var peer : cluster.peers()) {

@@ -1,5 +1,8 @@
 package io.sampo.fault;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.sampo.fault.RecordedWrite.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import io.sampo.harness.Dice;
@@ -10,13 +13,13 @@ import io.sampo.harness.Workers;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -45,22 +48,23 @@ final class HistoryClients implements AutoCloseable {
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
   private final List<Peer> peers;
-  private final String collection;
+  private final ReplicatedCollection collection;
   private final RoundSettings settings;
   private final Workload workload;
   private final History history;
   private final AtomicLong values = new AtomicLong();
-  private final AtomicLong failedReads = new AtomicLong();
+  private final AtomicInteger failedReads = new AtomicInteger();
   private final Workers workers = new Workers();
   private final ConcurrentLinkedQueue<ConsistencyViolation> violations =
       new ConcurrentLinkedQueue<>();
-  private final Map<String, Long> rejections = new ConcurrentHashMap<>();
+  private final Multiset<String> rejections = ConcurrentHashMultiset.create();
 
   /** For each peer, the start time of the latest write that it acknowledged. */
   private final Map<Peer, Long> lastWrites = new ConcurrentHashMap<>();
 
   /** Starts the clients. */
-  HistoryClients(List<Peer> peers, String collection, RoundSettings settings, History history) {
+  HistoryClients(
+      List<Peer> peers, ReplicatedCollection collection, RoundSettings settings, History history) {
     this.peers = List.copyOf(peers);
     this.collection = collection;
     this.settings = settings;
@@ -73,7 +77,7 @@ final class HistoryClients implements AutoCloseable {
     }
   }
 
-  long failedReads() {
+  int failedReads() {
     return failedReads.get();
   }
 
@@ -111,9 +115,9 @@ final class HistoryClients implements AutoCloseable {
     private boolean read() {
       var points = workload.nextRead(dice);
       long begin = System.nanoTime();
-      var response = PointReads.retrieve(peer.within(LIMIT), collection, points);
+      var response = collection.retrieve(peer.within(LIMIT), points);
       long end = System.nanoTime();
-      var found = PointReads.in(response);
+      var found = ExpectedPoint.in(response);
       if (found.isEmpty()) {
         failedReads.incrementAndGet();
         if (response.hasArrived()) {
@@ -122,9 +126,7 @@ final class HistoryClients implements AutoCloseable {
         return false;
       }
       history.add(points, found.get(), begin, end, false, peer.toString());
-      found
-          .get()
-          .forEach((point, seen) -> workload.onRead(point, PointField.N.in(Optional.of(seen))));
+      found.get().forEach((id, seen) -> workload.onRead(id, PointField.N.in(Optional.of(seen))));
       return true;
     }
 
@@ -134,7 +136,7 @@ final class HistoryClients implements AutoCloseable {
       var options =
           "wait=%s&ordering=%s&timeout=%d"
               .formatted(dice.below(10) < 8, anOrdering(), SERVER_SECONDS);
-      var request = write.request(collection, options);
+      var request = write.request(collection.name(), options);
       if (settings.linearizable() && (write.kind().compares() || write.kind() == Kind.INSERT)) {
         request = request.requiringChange();
       }
@@ -241,15 +243,14 @@ final class HistoryClients implements AutoCloseable {
 
   private void count(String response) {
     var form = response.replaceAll("\"time\":[0-9.e-]+", "").replaceAll("[0-9]{5,}", "N");
-    rejections.merge(form, 1L, Long::sum);
+    rejections.add(form);
   }
 
   /** Returns the most frequent errors, one per line. */
   String commonRejections() {
-    return rejections.entrySet().stream()
-        .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder()))
+    return Multisets.copyHighestCountFirst(rejections).entrySet().stream()
         .limit(8)
-        .map(entry -> "  %d x %s".formatted(entry.getValue(), entry.getKey()))
+        .map(entry -> "  %d x %s".formatted(entry.getCount(), entry.getElement()))
         .collect(Collectors.joining("\n"));
   }
 

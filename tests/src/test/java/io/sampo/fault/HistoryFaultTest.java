@@ -31,31 +31,24 @@ class HistoryFaultTest extends ClusterTestBase {
 
   @Test
   void threePeersLoseNoWriteAndResurrectNoPoint() {
-    var cluster = clusters.sharedCuttable();
-    assertThat(round(cluster, 3, 3, 2))
-        .as("rerun with -Dseed=%d", seed)
-        .matches(RoundReport::isWell);
+    assertIsWell(clusters.sharedCuttable(), 3, 3, 2);
   }
 
   @Test
   @Tag("long")
   void threePeersLoseNothingWhateverAWriteWaitsFor() {
     var cluster = clusters.cuttable(3).start();
-    var reports = new ArrayList<RoundReport>();
-    reports.add(round(cluster, 0, 2, 1));
-    reports.add(round(cluster, 1, 2, 2));
-    reports.add(round(cluster, 2, 3, 1));
-    assertThat(reports).as("rerun with -Dseed=%d", seed).allMatch(RoundReport::isWell);
+    assertIsWell(cluster, 0, 2, 1);
+    assertIsWell(cluster, 1, 2, 2);
+    assertIsWell(cluster, 2, 3, 1);
   }
 
   @Test
   @Tag("long")
   void fivePeersLoseNoWriteAndResurrectNoPoint() {
     var cluster = clusters.cuttable(5).start();
-    var reports = new ArrayList<RoundReport>();
-    reports.add(round(cluster, 0, 2, 1));
-    reports.add(round(cluster, 1, 3, 2));
-    assertThat(reports).as("rerun with -Dseed=%d", seed).allMatch(RoundReport::isWell);
+    assertIsWell(cluster, 0, 2, 1);
+    assertIsWell(cluster, 1, 3, 2);
   }
 
   /** Its two rounds restore about 60 times, which can take over 10 minutes on a busy machine. */
@@ -71,10 +64,8 @@ class HistoryFaultTest extends ClusterTestBase {
       var settings =
           RoundSettings.drawn(seed + copies, LENGTH.multipliedBy(2), ClusterFault.SPARING_DISKS)
               .asLinearizable();
-      var report =
-          HistoryRound.operated(cluster, settings.copies(copies, copies - 1), Optional.empty());
-      System.out.println(report);
-      assertThat(report).as("rerun with -Dseed=%d", seed).matches(RoundReport::isWell);
+      assertIsWell(
+          HistoryRound.operated(cluster, settings.copies(copies, copies - 1), Optional.empty()));
     }
   }
 
@@ -100,13 +91,13 @@ class HistoryFaultTest extends ClusterTestBase {
     assertThat(Porcupine.go("test", ".")).startsWith("ok");
   }
 
-  private RoundReport round(LocalCluster cluster, int number, int copies, int factor) {
-    var report =
-        HistoryRound.run(
-            cluster,
-            RoundSettings.drawn(seed + number, LENGTH, ClusterFault.SPARING_DISKS)
-                .copies(copies, factor));
+  private void assertIsWell(LocalCluster cluster, int number, int copies, int factor) {
+    var settings = RoundSettings.drawn(seed + number, LENGTH, ClusterFault.SPARING_DISKS);
+    assertIsWell(HistoryRound.run(cluster, settings.copies(copies, factor)));
+  }
+
+  private void assertIsWell(RoundReport report) {
     System.out.println(report);
-    return report;
+    assertThat(report).as("rerun with -Dseed=%d", seed).matches(RoundReport::isWell);
   }
 }

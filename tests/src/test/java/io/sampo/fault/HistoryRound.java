@@ -1,6 +1,8 @@
 package io.sampo.fault;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Layout;
@@ -9,7 +11,6 @@ import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
 import io.sampo.harness.Workers;
 import io.sampo.peers.CollectionLedger;
-import io.sampo.peers.CollectionWriters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.time.Duration;
@@ -19,10 +20,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * One round of a consistency test: clients write to a collection while faults are injected.
@@ -59,7 +60,7 @@ final class HistoryRound {
   private final boolean hasHalves;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private final CollectionLedger collections = new CollectionLedger();
-  private final Map<String, Long> counts = new TreeMap<>();
+  private final Multiset<String> counts = TreeMultiset.create();
 
   private HistoryRound(LocalCluster cluster, RoundSettings settings) {
     this.cluster = cluster;
@@ -104,7 +105,7 @@ final class HistoryRound {
         trouble,
         () -> {
           round.wrong.addAll(claims.check());
-          round.count("won_claim", claims.won());
+          round.counts.add("won_claim", claims.won());
         });
   }
 
@@ -121,12 +122,11 @@ final class HistoryRound {
     var staying = new ArrayList<>(cluster.peers());
     leaving.ifPresent(staying::remove);
     leaving.ifPresent(round.operator::planDrain);
-    var changes = RoundChanges.enable(round.collection, staying, settings.seed());
-    var backups = new RoundBackups(round.collection);
+    var changes = new RoundChanges(round.collection, staying, settings.seed());
+    var backups = new RoundBackups(round.collection, settings.seed());
     round.attempt(backups::schedule);
-    var moments = new RoundMoments(round.collection, settings.seed());
-    round.attempt(moments::begin);
-    var tenant = IdleTenant.create(cluster, staying, settings.seed());
+    round.attempt(backups::awaitBase);
+    var tenant = new IdleTenant(cluster, staying, settings.seed());
     return round.run(
         staying,
         () -> round.operate(backups, tenant, changes),
@@ -134,10 +134,11 @@ final class HistoryRound {
           round.checkCollections();
           round.checkChanges(changes, leaving.isPresent());
           boolean isTimed = round.clocks.jumps() == 0;
-          int restored = moments.restore(round.history, POINTS, isTimed, leaving.isPresent());
-          round.count(isTimed ? "restore_moment" : "restore_untimed_moment", restored);
+          int restored =
+              backups.restoreMoments(round.history, POINTS, isTimed, leaving.isPresent());
+          round.counts.add(isTimed ? "restore_moment" : "restore_untimed_moment", restored);
           round.restoreEach(backups);
-          round.count("fork", tenant.check());
+          round.counts.add("fork", tenant.check());
         });
   }
 
@@ -159,7 +160,7 @@ final class HistoryRound {
       checkCount();
       backups.delete(backup);
     }
-    count("restore_backup", restored);
+    counts.add("restore_backup", restored);
   }
 
   /** Compares the collections on all peers with the acknowledged changes, and deletes them. */
@@ -178,7 +179,7 @@ final class HistoryRound {
     // has ended its range.
     boolean hasEvicted = countEvictions() > earlierEvictions;
     wrong.addAll(changes.check(history, hasDrained || (hasEvicted && clocks.jumps() > 0)));
-    changes.counts().forEach(this::count);
+    changes.counts().forEach(counts::add);
   }
 
   private long countEvictions() {
@@ -186,7 +187,7 @@ final class HistoryRound {
   }
 
   private void operate(RoundBackups backups, IdleTenant tenant, RoundChanges changes) {
-    try (var workers = CollectionWriters.start(cluster, collections, 1, METADATA_PAUSE)) {
+    try (var workers = collections.startClients(cluster, 1, METADATA_PAUSE)) {
       changes.start(workers);
       operator.start(workers);
       tenant.start(workers);
@@ -211,7 +212,7 @@ final class HistoryRound {
   }
 
   private RoundReport run(List<Peer> asked, Runnable trouble, Runnable afterwards) {
-    var clients = new HistoryClients(asked, collection.name(), settings, history);
+    var clients = new HistoryClients(asked, collection, settings, history);
     try (clients) {
       attempt(() -> disturb(clients, trouble));
     }
@@ -223,14 +224,14 @@ final class HistoryRound {
         history.contradictions().stream().collect(Collectors.partitioningBy(this::isExcused));
     wrong.addAll(contradictions.getOrDefault(false, List.of()));
     collection.drop();
-    counts.putAll(operator.accepted());
-    history
-        .writes()
-        .forEach(write -> count("write_" + write.heard().name().toLowerCase(Locale.ROOT), 1));
-    count("read_point", history.reads().size());
-    count("read_failed", clients.failedReads());
-    count("change_collection", collections.count(Response.Verdict.ACKNOWLEDGED));
-    count("clock_jump", clocks.jumps());
+    counts.addAll(operator.accepted());
+    for (var write : history.writes()) {
+      counts.add("write_" + write.heard().name().toLowerCase(Locale.ROOT));
+    }
+    counts.add("read_point", history.reads().size());
+    counts.add("read_failed", clients.failedReads());
+    counts.add("change_collection", collections.count(Response.Verdict.ACKNOWLEDGED));
+    counts.add("clock_jump", clocks.jumps());
     int excused = contradictions.getOrDefault(true, List.of()).size();
     var details = wrong.isEmpty() ? "" : told(clients);
     return new RoundReport(
@@ -254,17 +255,12 @@ final class HistoryRound {
     var recovery = Waits.since(from);
     attempt(this::readAll);
     if (settings.linearizable()) {
-      wrong.addAll(Porcupine.check(history)); // before backups join the reads
+      // This comes before backups join the reads.
+      wrong.addAll(Uncheck.get(() -> Porcupine.check(history)));
     }
     attempt(afterwards);
     attempt(() -> clocks.awaitAgreement(cluster));
     return recovery;
-  }
-
-  private void count(String what, long more) {
-    if (more > 0) {
-      counts.merge(what, more, Long::sum);
-    }
   }
 
   /**

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -41,15 +42,11 @@ final class IdleTenant {
    */
   private record Fork(String name, boolean succeeded, Set<Long> required, long lastId) {}
 
-  private IdleTenant(ReplicatedCollection collection, List<Peer> peers, long seed) {
-    this.collection = collection;
+  /** Creates the collection; {@code peers} receive the requests. */
+  IdleTenant(LocalCluster cluster, List<Peer> peers, long seed) {
+    this.collection = ReplicatedCollection.create(cluster, 2, 2, 1, METADATA);
     this.peers = List.copyOf(peers);
     this.dice = new Dice(seed * 7_919L);
-  }
-
-  /** Creates the collection; {@code peers} receive the requests. */
-  static IdleTenant create(LocalCluster cluster, List<Peer> peers, long seed) {
-    return new IdleTenant(ReplicatedCollection.create(cluster, 2, 2, 1, METADATA), peers, seed);
   }
 
   void start(Workers workers) {
@@ -67,20 +64,21 @@ final class IdleTenant {
   private void write(Rest peer) {
     lastId += 2;
     var points = "{'points': [%s, %s]}".formatted(point(lastId - 1, "2001"), point(lastId, "2201"));
-    if (peer.put(path(collection.name()) + "/points?wait=true", points).isOk()) {
+    if (peer.put(collection.path() + "/points?wait=true", points).isOk()) {
       acknowledged.add(lastId);
     }
   }
 
-  private static String point(long id, String year) {
+  /** Returns a point whose time is in this year. */
+  static String point(long id, String year) {
     return "{'id': %d, 'vector': %s, 'payload': {'at': '%s-01-01T00:00:00Z'}}"
-        .formatted(id, PointReads.vector(id), year);
+        .formatted(id, ExpectedPoint.vectorOf(id), year);
   }
 
   private void fork(Rest peer) {
     var name = collection.name() + "-fork-" + forks.size();
     var body = "{'metadata': {'sampo_fork_of': '%s'}}".formatted(collection.name());
-    boolean succeeded = peer.put(path(name), body).isOk();
+    boolean succeeded = peer.put("/collections/" + name, body).isOk();
     forks.add(
         new Fork(name, succeeded, Set.copyOf(acknowledged), succeeded ? lastId : Long.MAX_VALUE));
   }
@@ -98,7 +96,8 @@ final class IdleTenant {
   /** Returns false if the collection does not exist, which only a failed request permits. */
   private boolean check(Fork fork) {
     var cluster = collection.cluster();
-    var scroll = Request.of("POST", path(fork.name()) + "/points/scroll", "{'limit': 10000}");
+    var copy = new ReplicatedCollection(cluster, fork.name(), 0, 0);
+    var scroll = Request.of("POST", copy.path() + "/points/scroll", "{'limit': 10000}");
     var response = cluster.insist(peers.getFirst(), scroll).require(200, 404);
     if (!response.isOk()) {
       assertThat(fork.succeeded()).as("%s is missing", fork.name()).isFalse();
@@ -109,20 +108,15 @@ final class IdleTenant {
         .as("the points of %s", fork.name())
         .containsAll(fork.required())
         .allMatch(id -> id % 2 == 0 && id <= fork.lastId());
-    cluster.awaitTrue("equal replicas of " + fork.name(), () -> areEqual(fork.name()));
+    cluster.awaitTrue("equal replicas of " + fork.name(), () -> areEqual(copy.digests()));
     peers.getFirst().drop(fork.name(), Waits.LIMIT);
     return true;
   }
 
-  private boolean areEqual(String name) {
-    var digests = new ReplicatedCollection(collection.cluster(), name, 0, 0).digests();
+  private boolean areEqual(Map<Integer, Map<String, String>> digests) {
     return digests.size() == collection.shards()
         && digests.values().stream()
             .allMatch(ofShard ->
                 ofShard.size() >= collection.copies() && Set.copyOf(ofShard.values()).size() == 1);
-  }
-
-  private static String path(String collection) {
-    return "/collections/" + collection;
   }
 }

@@ -35,10 +35,7 @@ class ListenerClusterTest extends ClusterTestBase {
     for (var collection : collections) {
       fill(collection, normal, 2);
       assertThat(collection.number(normal, 7)).contains(2L);
-      normal.call(
-          "POST",
-          "/collections/%s/points/scroll?consistency=all".formatted(collection.name()),
-          "{}");
+      normal.call("POST", collection.path() + "/points/scroll?consistency=all", "{}");
     }
     awaitLag(cluster, normal, 2 * POINTS);
     assertThat(plain.layout(normal).orElseThrow().replicas())
@@ -76,15 +73,14 @@ class ListenerClusterTest extends ClusterTestBase {
   }
 
   private static void awaitWholeCopy(ReplicatedCollection collection, Peer listener, int shards) {
-    collection
-        .cluster()
-        .awaitTrue(
-            "a whole copy of " + collection.name(),
-            () ->
-                ReplicatedCollection.areEqual(collection.digests(), shards, 3)
-                    && collection.replicasOn(listener).stream()
-                            .filter(one -> one.state().equals("Listener"))
-                            .count()
-                        == shards);
+    var cluster = collection.cluster();
+    cluster.awaitTrue(
+        "a whole copy of " + collection.name(),
+        () ->
+            ReplicatedCollection.areEqual(collection.digests(), shards, 3)
+                && collection.replicasOn(listener).stream()
+                        .filter(one -> one.state().equals("Listener"))
+                        .count()
+                    == shards);
   }
 }

@@ -48,7 +48,8 @@ final class Load implements AutoCloseable {
       var server = servers.get(i % servers.size());
       workers.repeat(
           PAUSE,
-          turn -> PointReads.in(send(reads, () -> collection.retrieve(server, turn % POINTS + 1))));
+          turn ->
+              ExpectedPoint.in(send(reads, () -> collection.retrieve(server, turn % POINTS + 1))));
     }
   }
 

@@ -25,21 +25,19 @@ class ManyKeysClusterTest extends ClusterTestBase {
 
   private static final int CLIENTS = 8;
   private static final Duration LIMIT = Duration.ofMinutes(20);
+  private static final Patience PATIENCE = Patience.alert(LIMIT);
   private static final String COLLECTION = "/collections/tenants";
 
   @Test
   void returningPeerCatchesUpWithoutFailingARequest() {
-    var cluster = clusters.direct(3);
-    cluster.set("storage.residency.idle_sec", "2");
-    cluster.start();
+    var cluster = clusters.direct(3).set("storage.residency.idle_sec", "2").start();
     var first = cluster.peer(0);
     var absent = cluster.peer(2);
     fill(first);
-    Patience.alert(LIMIT)
-        .require(
-            "not in time",
-            "closed replicas",
-            () -> absent.get("/metrics").toString().contains("sampo_replicas_open 0"));
+    PATIENCE.require(
+        "not in time",
+        "closed replicas",
+        () -> absent.get("/metrics").toString().contains("sampo_replicas_open 0"));
     absent.terminate();
 
     first.call("DELETE", COLLECTION + "/vectors/image?wait=false", "");
@@ -52,16 +50,15 @@ class ManyKeysClusterTest extends ClusterTestBase {
 
     assertThat(status(absent)).as("while its replicas are outdated").isEqualTo("yellow");
     var round = new AtomicInteger();
-    Patience.alert(LIMIT)
-        .require(
-            "not in time",
-            "a green collection",
-            () -> {
-              for (int i = 0; i < 20; i++) {
-                use(cluster.peer(i % 3), round.getAndIncrement() * USED_EVERY % KEYS);
-              }
-              return round.get() % 200 == 0 && status(first).equals("green");
-            });
+    PATIENCE.require(
+        "not in time",
+        "a green collection",
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            use(cluster.peer(i % 3), round.getAndIncrement() * USED_EVERY % KEYS);
+          }
+          return round.get() % 200 == 0 && status(first).equals("green");
+        });
     assertThat(status(absent)).isEqualTo("green");
   }
 

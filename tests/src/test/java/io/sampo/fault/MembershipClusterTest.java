@@ -11,38 +11,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests peers that join, change address, leave or are denied admission. */
-@Tag("extended")
+/** Tests peers that join, change address, leave, return or are denied admission. */
+@Tag("long")
 class MembershipClusterTest extends ClusterTestBase {
   private static final int REJECTED_JOIN = 101;
 
   @Test
-  void aTerminatedPeerExitsWithZeroAndRejoins() {
-    var cluster = clusters.shared();
-    assertRestartsCleanly(cluster, List.of(cluster.leader()));
-  }
-
-  @Test
-  @Tag("long")
-  void survivesARollingRestart() {
-    var cluster = clusters.started(3);
-    assertRestartsCleanly(cluster, cluster.peers());
-    assertThat(cluster.peers()).noneMatch(peer -> peer.logs(" ERROR "));
-  }
-
-  private static void assertRestartsCleanly(LocalCluster cluster, List<Peer> peers) {
-    var earlierErrors = cluster.logged(" ERROR ");
-    for (var peer : peers) {
-      assertThat(peer.terminate()).as("%s", peer).isZero();
-      cluster.awaitHealth();
-      peer.start();
-      cluster.awaitHealth();
-    }
-    assertThat(cluster.logged(" ERROR ")).isEqualTo(earlierErrors);
-  }
-
-  @Test
-  @Tag("long")
   void peersWithoutAMajorityAlsoExitWithZero() {
     var cluster = clusters.started(3);
     cluster.peer(0).kill();
@@ -51,7 +25,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aPeerIsFoundAtItsNewAddress() {
     var cluster = clusters.started(3);
     for (var peer : cluster.peers()) {
@@ -70,7 +43,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void peersThatAllHaveNewAddressesBecomeOneClusterAgain() {
     var cluster = clusters.started(2);
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
@@ -89,7 +61,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void restoresALostShardAfterTheLossOfAMajority() {
     var cluster = clusters.started(2);
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
@@ -108,7 +79,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aPeerWithShardsGoesOnlyByForceAndAFreshOneTakesItsPlace() {
     var cluster = clusters.started(3);
     spread(cluster);
@@ -133,17 +103,16 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aPeerThatWasRemovedWhileItWasDownRejectsReadsAndWrites() {
     var cluster = clusters.started(3);
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var going = cluster.peer(2);
     var asked = cluster.peer(0);
     collection.write(asked, 1, 1);
-    var path = "/cluster/peer/" + going.id() + "?force=true";
+    long id = going.id();
 
     going.kill();
-    asked.delete(path).require(200);
+    asked.remove(id, "force=true").require(200);
     collection.write(asked, 1, 2);
     going.launchWithoutBootstrap();
     cluster.awaitTrue("refusals", () -> collection.count(going).toString().contains("was removed"));
@@ -153,7 +122,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aRemovalThatWouldCostTheMajorityIsRejected() {
     var cluster = clusters.started(3);
     var asked = cluster.peer(0);
@@ -171,7 +139,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void theLeaderCanBeRemoved() {
     var cluster = clusters.started(3);
     var leader = cluster.leader();
@@ -185,7 +152,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aWipedPeerWithTheSameAddressTakesThePlaceOfItsFormerSelf() {
     var cluster = clusters.started(3);
     var wiped = cluster.peer(2);
@@ -199,7 +165,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aWipedPeerThatHeldShardsIsNotLetIn() {
     var cluster = clusters.started(3);
     spread(cluster);
@@ -215,7 +180,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aWipedPeerIsFilledAgainWhereOthersHaveItsShards() {
     var cluster = clusters.started(3);
     var collection = ReplicatedCollection.create(cluster, 2, 3, 1);
@@ -230,7 +194,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aPeerThatCannotReachItsBootstrapPeerExits() {
     var cluster = clusters.direct(1);
     var peer = cluster.addJoining("http://127.0.0.1:" + FreePortAllocator.next());
@@ -247,9 +210,70 @@ class MembershipClusterTest extends ClusterTestBase {
 
   /** Creates a collection with a shard on every peer. */
   private static void spread(LocalCluster cluster) {
-    cluster
-        .peer(0)
-        .call("PUT", "/collections/everywhere", "{'vectors': {'size': 2, 'distance': 'Dot'}}");
+    cluster.peer(0).create("everywhere").require(200);
     cluster.awaitEverywhere("everywhere");
+  }
+
+  /** A removed peer starts on its old disk, serves again and gets replicas. */
+  @Test
+  void aDrainedPeerReturnsWithBootstrapAlone() {
+    var cluster = clusters.shared();
+    var collection = ReplicatedCollection.create(cluster, 3, 1, 1);
+    balance(cluster, "on");
+    var peer = cluster.peer(1);
+    collection.write(peer, 1, 1);
+
+    cluster.peer(0).drain(peer);
+    peer.terminate();
+    peer.launch();
+
+    assertServes(collection, peer, 1);
+    balance(cluster, "plan");
+  }
+
+  @Test
+  void aPeerReturnsAfterARemovalWhileItWasDownAndAgainAfterADrain() {
+    var cluster = clusters.started(3);
+    balance(cluster, "on");
+    var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
+    var first = cluster.peer(0);
+    var peer = cluster.peer(2);
+    var path = "/cluster/peer/" + peer.id() + "?force=true";
+    collection.write(peer, 1, 1);
+
+    peer.kill();
+    first.delete(path).require(200);
+    collection.write(first, 1, 2);
+    peer.launch();
+
+    assertServes(collection, peer, 2);
+    assertThat(peer.storage().resolve("former/1/collections")).isNotEmptyDirectory();
+    assertThat(peer.logs("holds the shards that this peer had before")).isTrue();
+
+    first.drain(peer);
+    peer.terminate();
+    peer.launchAnew(Optional.of(first.uri()));
+
+    assertServes(collection, peer, 3);
+  }
+
+  private static void balance(LocalCluster cluster, String auto) {
+    cluster.peer(0).call("PUT", "/cluster/plan", "{'auto': '%s'}".formatted(auto));
+  }
+
+  /**
+   * Asserts that the rejoined peer reads {@code number} for point 1, and the next number after
+   * another write.
+   */
+  private static void assertServes(ReplicatedCollection collection, Peer peer, long number) {
+    var cluster = collection.cluster();
+    cluster.awaitTrue(
+        "replicas on " + peer,
+        () -> collection.holders().contains(peer) && collection.seesAllActive(peer));
+    cluster.awaitAgreement();
+    assertThat(collection.number(peer, 1)).contains(number);
+    collection.write(peer, 1, number + 1);
+    collection.awaitEqual();
+    assertThat(peer.logs("is set aside")).isFalse();
   }
 }

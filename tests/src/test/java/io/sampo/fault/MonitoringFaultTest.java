@@ -123,13 +123,10 @@ class MonitoringFaultTest extends ClusterTestBase {
     }
     var source = collection.holders().getFirst();
     var target = cluster.peer((source.number() + 1) % 3);
-    collection
-        .command(
-            cluster.peer(0),
-            "replicate_shard",
-            "{'shard_id':0,'from_peer_id':%d,'to_peer_id':%d,'method':'snapshot'}"
-                .formatted(source.id(), target.id()))
-        .require(200);
+    var transfer =
+        "{'shard_id':0,'from_peer_id':%d,'to_peer_id':%d,'method':'snapshot'}"
+            .formatted(source.id(), target.id());
+    collection.command(cluster.peer(0), "replicate_shard", transfer).require(200);
     cluster.awaitTrue(
         "partial progress", () -> prometheus.hadData("sampo_transfer_progress_ratio > 0 < 1"));
     await(

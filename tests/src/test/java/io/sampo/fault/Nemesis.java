@@ -1,5 +1,7 @@
 package io.sampo.fault;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Waits;
 import io.sampo.peers.ClusterView;
@@ -9,10 +11,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -53,7 +53,7 @@ final class Nemesis {
   private final LocalCluster cluster;
   private final Dice dice;
   private final List<ClusterFault> faults;
-  private final Map<String, Long> begun = new TreeMap<>();
+  private final Multiset<String> begun = TreeMultiset.create();
   private final List<Span> parted = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
   private final List<Failover> failovers = new ArrayList<>();
@@ -68,7 +68,7 @@ final class Nemesis {
   /** Measures a failover if kills are among the faults. It must precede all other changes. */
   void killShardLeader() {
     if (faults.contains(ClusterFault.PEER_KILLED)) {
-      begun.merge(ClusterFault.PEER_KILLED.toString(), 1L, Long::sum);
+      begun.add(ClusterFault.PEER_KILLED.toString());
       log.add("[%.1f] shard leader killed".formatted(System.nanoTime() / 1e6));
       failovers.add(Failover.killLeader(collection));
     }
@@ -98,21 +98,17 @@ final class Nemesis {
 
   /** Observes when the peers have reconnected, which takes longer on a busy machine. */
   private long endOfPartition() {
-    long commit = views().stream().mapToLong(ClusterView::commit).max().orElse(0);
+    long commit = cluster.views().stream().mapToLong(ClusterView::commit).max().orElse(0);
     cluster.awaitTrue("current metadata", () -> haveReached(commit));
     return System.nanoTime() + CATCH_UP_TIME.toNanos();
   }
 
   /** Ignores a drained peer, which the others no longer list. */
   private boolean haveReached(long commit) {
-    var views = views();
+    var views = cluster.views();
     return views.stream()
         .filter(view -> views.stream().allMatch(other -> other.peers().containsKey(view.peerId())))
         .allMatch(view -> view.leader() != 0 && view.commit() >= commit);
-  }
-
-  private List<ClusterView> views() {
-    return cluster.running().stream().flatMap(peer -> peer.view().stream()).toList();
   }
 
   private void awaitStarted() {
@@ -164,7 +160,7 @@ final class Nemesis {
   }
 
   private Runnable begin(ClusterFault fault) {
-    begun.merge(fault.toString(), 1L, Long::sum);
+    begun.add(fault.toString());
     long at = System.nanoTime();
     var end = fault.begin(cluster, dice);
     log.add("[%.1f] %s, running: %s".formatted(at / 1e6, fault, cluster.running()));
@@ -188,7 +184,7 @@ final class Nemesis {
     return failovers;
   }
 
-  Map<String, Long> begun() {
+  Multiset<String> begun() {
     return begun;
   }
 

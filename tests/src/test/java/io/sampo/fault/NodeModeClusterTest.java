@@ -29,7 +29,7 @@ class NodeModeClusterTest extends ClusterTestBase {
 
     second.set("storage.node_type", "Listener");
     second.restart();
-    awaitState(cluster, collection, id, "Listener");
+    collection.awaitLayout("Listener", layout -> layout.state(0, id).equals("Listener"));
     collection.fill(second, POINTS, 2);
     collection.awaitEqual();
     assertThat(collection.number(second, 7)).contains(2L);
@@ -44,11 +44,11 @@ class NodeModeClusterTest extends ClusterTestBase {
     assertThat(collection.number(second, 7)).contains(2L);
     collection.fill(first, POINTS, 3);
     assertThat(collection.number(second, 7)).contains(3L);
-    awaitState(cluster, collection, id, "Dead");
+    collection.awaitLayout("Dead", layout -> layout.state(0, id).equals("Dead"));
     long copied = countTransfers(cluster);
 
     cluster.awaitHealth(); // the coordinator checks Dead replicas on every metadata change
-    awaitState(cluster, collection, id, "Dead");
+    collection.awaitLayout("Dead", layout -> layout.state(0, id).equals("Dead"));
     assertThat(countTransfers(cluster))
         .as("copies for a peer that cannot open them")
         .isEqualTo(copied);
@@ -88,16 +88,9 @@ class NodeModeClusterTest extends ClusterTestBase {
     assertThat(collection.number(only, 7)).contains(1L);
   }
 
-  private static void awaitState(
-      LocalCluster cluster, ReplicatedCollection collection, long peer, String state) {
-    cluster.awaitAll(
-        "state " + state,
-        one -> collection.shows(one, layout -> layout.state(0, peer).equals(state)));
-  }
-
   private static void damage(Peer peer, ReplicatedCollection collection) throws IOException {
-    var storage = peer.process().folder().resolve("storage");
-    var manifest = storage.resolve("collections/%s/0/manifest.json".formatted(collection.name()));
+    var manifest =
+        peer.storage().resolve("collections/%s/0/manifest.json".formatted(collection.name()));
     assertThat(manifest).exists();
     Files.writeString(manifest, "torn");
   }

@@ -119,13 +119,11 @@ class PartitionFaultTest extends ClusterTestBase {
   @Test
   @Tag("long")
   void aFollowerThatIsCutFromTheLeaderDoesNotKeepAShardToItself() {
-    var cluster = clusters.cuttable(3);
-    cluster.set("cluster.consensus.silence_limit_ms", "10000");
-    cluster.start();
+    var cluster = clusters.cuttable(3).set("cluster.consensus.silence_limit_ms", "10000").start();
     separateLeaderAndCoordinator(cluster);
     var leader = cluster.leader();
     var between = cluster.coordinatorsHost();
-    var cut = cluster.followers().stream().filter(peer -> peer != between).findAny().orElseThrow();
+    var cut = cluster.others(leader, between).getFirst();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     collection.dropReplica(between, between).require(200);
     cluster.awaitOk("a write", () -> collection.upsert(cut, 1, 1));
@@ -148,8 +146,7 @@ class PartitionFaultTest extends ClusterTestBase {
 
   private static void separateLeaderAndCoordinator(LocalCluster cluster) {
     for (var peer = cluster.leader(); peer == cluster.coordinatorsHost(); peer = cluster.leader()) {
-      peer.terminate();
-      peer.start();
+      peer.restart();
       cluster.awaitHealth();
     }
   }

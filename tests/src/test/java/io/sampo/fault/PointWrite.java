@@ -58,7 +58,8 @@ record PointWrite(Kind kind, Set<Long> points, long value, long expected) {
     return points.stream()
         .sorted()
         .map(id ->
-            "{'id': %d, 'vector': %s, %s}".formatted(id, PointReads.vector(value), payload("n")))
+            "{'id': %d, 'vector': %s, %s}"
+                .formatted(id, ExpectedPoint.vectorOf(value), payload("n")))
         .collect(Collectors.joining(", ", "'points': [", "]"));
   }
 }

@@ -6,7 +6,6 @@ import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.harness.Json;
 import io.sampo.harness.Program;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,29 +39,25 @@ final class Porcupine {
   }
 
   /** Returns the violations. If there are any, the history and its visualizations are kept. */
-  static List<ConsistencyViolation> check(History history) {
-    try {
-      var file = Files.createTempDirectory("sampo-history").resolve("history.jsonl");
-      Files.write(file, encode(history));
-      var exit = Program.of(build(), file).within(CHECK_LIMIT).run();
-      if (exit.code() == 0) {
-        Files.delete(file);
-        Files.delete(file.getParent());
-        return List.of();
-      }
-      var violations =
-          VIOLATION
-              .matcher(exit.output())
-              .results()
-              .map(Porcupine::violation)
-              .sorted(Comparator.comparingLong(ConsistencyViolation::at))
-              .toList();
-      return violations.isEmpty()
-          ? List.of(ConsistencyViolation.of(Kind.UNCHECKED, file + ": " + exit.output()))
-          : violations;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  static List<ConsistencyViolation> check(History history) throws IOException {
+    var file = Files.createTempDirectory("sampo-history").resolve("history.jsonl");
+    Files.write(file, encode(history));
+    var exit = Program.of(build(), file).within(CHECK_LIMIT).run();
+    if (exit.code() == 0) {
+      Files.delete(file);
+      Files.delete(file.getParent());
+      return List.of();
     }
+    var violations =
+        VIOLATION
+            .matcher(exit.output())
+            .results()
+            .map(Porcupine::violation)
+            .sorted(Comparator.comparingLong(ConsistencyViolation::at))
+            .toList();
+    return violations.isEmpty()
+        ? List.of(ConsistencyViolation.of(Kind.UNCHECKED, file + ": " + exit.output()))
+        : violations;
   }
 
   private static ConsistencyViolation violation(MatchResult line) {

@@ -1,6 +1,8 @@
 package io.sampo.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Json;
 import io.sampo.harness.Layout;
@@ -8,9 +10,7 @@ import io.sampo.harness.Workers;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Simulates an operator who randomly moves replicas, reshards and drains a peer, regardless of
@@ -24,7 +24,7 @@ final class RandomOperator {
 
   private final ReplicatedCollection collection;
   private final Dice dice;
-  private final Map<String, Long> accepted = new ConcurrentSkipListMap<>();
+  private final Multiset<String> accepted = ConcurrentHashMultiset.create();
   private Optional<Leaving> leaving = Optional.empty();
 
   private record Leaving(Peer peer, long id) {}
@@ -54,7 +54,7 @@ final class RandomOperator {
     leaving.ifPresent(one -> {
       collection.cluster().awaitTrue("emptied " + one.peer(), () -> drain(one));
       collection.cluster().discard(one.peer());
-      accepted.put("drain", 1L);
+      accepted.add("drain");
     });
   }
 
@@ -67,7 +67,7 @@ final class RandomOperator {
   }
 
   /** Returns the number of accepted commands by type. */
-  Map<String, Long> accepted() {
+  Multiset<String> accepted() {
     return accepted;
   }
 
@@ -92,15 +92,14 @@ final class RandomOperator {
   }
 
   private void move(Peer asked, Layout layout, long to) {
-    for (var replica :
-        dice.some(layout.where(one -> layout.state(one.shard(), to).isEmpty()).replicas(), 1)) {
+    for (var replica : dice.some(layout.movableTo(to), 1)) {
       send(asked, "move_shard", replica.to(to).put("method", dice.pick(METHODS)));
     }
   }
 
   private void send(Peer asked, String command, JsonNode members) {
     if (asked.send(Peer.timed(Layout.command(collection.name(), command, members), LIMIT)).isOk()) {
-      accepted.merge(command, 1L, Long::sum);
+      accepted.add(command);
     }
   }
 

@@ -3,8 +3,10 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Waits;
+import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
 import io.sampo.peers.SharedClusterTestBase;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,8 @@ class ReplicaFaultTest extends SharedClusterTestBase {
    * with it, because a busy machine can delay any single request.
    */
   private static final Duration STALL = Duration.ofMillis(700);
+
+  private static final int POINTS = 20;
 
   @Test
   void aKilledReplicaIsDeadAndAllEndEqualWhateverAWriteThatNeedsAllIsAnswered() {
@@ -186,6 +190,33 @@ class ReplicaFaultTest extends SharedClusterTestBase {
     highest.launch();
     cluster.awaitOk("strong write", () -> collection.upsert(asked, 5, 5, "strong"));
     collection.awaitRecovery();
+  }
+
+  /** The replica is dropped while its peer is unreachable. */
+  @Test
+  void writesOnlyADroppedReplicaHoldsAreHandedOffWhenItsPeerRestarts() {
+    Clusters.requireLoopbackNetwork();
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
+    var alone = cluster.followers().getLast();
+    var others = cluster.others(alone);
+    cluster.network().isolate(alone.number());
+    for (long point = 1; point <= POINTS; point++) {
+      collection.awaitWrite(alone, point);
+    }
+    var replica = alone.storage().resolve("collections/" + collection.name() + "/0");
+    assertThat(replica).isDirectory();
+    collection.dropReplica(others.getFirst(), alone).require(200);
+    alone.kill();
+    cluster.network().heal();
+    assertThat(others).allMatch(peer -> collection.has(peer, 0));
+
+    alone.start();
+
+    cluster.awaitTrue(
+        "all points at the others",
+        () -> others.stream().allMatch(peer -> collection.has(peer, POINTS)));
+    cluster.awaitTrue("removed replica", () -> !Files.exists(replica));
+    assertThat(collection.holders()).containsExactlyInAnyOrderElementsOf(others);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Json;
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
 import java.util.List;
@@ -74,13 +75,8 @@ class ReplicaTelemetryClusterTest extends ClusterTestBase {
 
   /** Returns the peer's telemetry for the collection's only shard. */
   private static JsonNode shard(Peer peer, ReplicatedCollection collection) {
-    var response = peer.get("/telemetry?details_level=4");
-    for (var one : response.result().at("/collections/collections")) {
-      if (one.path("id").asText().equals(collection.name())) {
-        return one.at("/shards/0");
-      }
-    }
-    throw new AssertionError("no such collection in " + response);
+    var all = peer.read("/telemetry?details_level=4").at("/collections/collections");
+    return Json.where(all, "id", collection.name()).findFirst().orElseThrow().at("/shards/0");
   }
 
   /**

@@ -70,7 +70,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
         "PUT",
         path(),
         "{'vectors': {'size': %d, 'distance': 'Euclid'}%s}"
-            .formatted(PointReads.DIMENSION, settings));
+            .formatted(ExpectedPoint.DIMENSION, settings));
   }
 
   private void awaitCreation(Request request) {
@@ -152,7 +152,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   /** Adds whole batches of points, whose ids no {@link Load} uses. */
   ReplicatedCollection withManyPoints(int points) {
     IntFunction<String> point =
-        id -> "{'id': %d, 'vector': %s}".formatted(id, PointReads.vector(id));
+        id -> "{'id': %d, 'vector': %s}".formatted(id, ExpectedPoint.vectorOf(id));
     for (int first = BATCH; first < points + BATCH; first += BATCH) {
       cluster.peer(0).upsert(path(), Json.points(first, first + BATCH, point));
     }
@@ -161,22 +161,28 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
 
   /** Returns a point's value, 0 if the point does not exist, or empty if the request fails. */
   Optional<Long> number(Rest peer, long point) {
-    return PointReads.in(retrieve(peer, point))
+    return ExpectedPoint.in(retrieve(peer, point))
         .map(found -> PointField.N.in(Optional.ofNullable(found.get(point))));
   }
 
   Response retrieve(Rest peer, long point) {
-    return PointReads.retrieve(peer.within(RESPONSE_LIMIT), name, List.of(point));
+    return retrieve(peer.within(RESPONSE_LIMIT), List.of(point));
+  }
+
+  Response retrieve(Rest peer, Collection<Long> points) {
+    var body = "{'ids': %s, 'with_payload': true, 'with_vector': true}".formatted(points);
+    return peer.post(path() + "/points", body);
   }
 
   /** Returns all points, or empty if the request fails. */
   Optional<Map<Long, ExpectedPoint>> scroll(Rest peer) {
-    return PointReads.in(PointReads.scroll(peer.within(RESPONSE_LIMIT), name));
+    var body = "{'limit': 10000, 'with_payload': true, 'with_vector': true}";
+    return ExpectedPoint.in(peer.within(RESPONSE_LIMIT).post(path() + "/points/scroll", body));
   }
 
   /** Repeats a read of some points until it succeeds. */
   Map<Long, ExpectedPoint> awaitPoints(Rest peer, Collection<Long> points) {
-    return cluster.await("points", () -> PointReads.in(PointReads.retrieve(peer, name, points)));
+    return cluster.await("points", () -> ExpectedPoint.in(retrieve(peer, points)));
   }
 
   /** Returns whether a peer scrolls through exactly so many points. */
@@ -217,6 +223,16 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   /** Returns the peer that leads the ordered writes of a new shard. */
   Peer firstLeader() {
     return Collections.max(holders(), Comparator.comparingLong(Peer::id));
+  }
+
+  /** Waits until all running peers show a layout that meets a condition. */
+  void awaitLayout(String what, Predicate<Layout> condition) {
+    cluster.awaitAll(what + " of " + name, peer -> shows(peer, condition));
+  }
+
+  /** Repeats an upsert of a point with its id as its number, until it succeeds. */
+  void awaitWrite(Peer peer, long point) {
+    cluster.awaitOk("write at " + peer, () -> upsert(peer, point, point));
   }
 
   void awaitActive() {

@@ -7,7 +7,6 @@ import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.util.Comparator;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,14 +29,10 @@ class ReshardingFaultTest extends ClusterTestBase {
     COORDINATOR
   }
 
-  @BeforeEach
-  void start() {
-    cluster.start();
-  }
-
   @ParameterizedTest
   @EnumSource
   void noPointIsLostOrDuplicatedWhicheverPeerIsKilled(Victim victim) {
+    cluster.start();
     for (var stage : STAGES) {
       var collection = ReplicatedCollection.create(cluster, 2, 2, 1).withManyPoints(POINTS);
       collection.command(cluster.peer(0), "start_resharding", "{'direction': 'up'}").require(200);
@@ -50,9 +45,7 @@ class ReshardingFaultTest extends ClusterTestBase {
         }
         killed.kill();
         killed.start();
-        cluster.awaitAll(
-            "end of the resharding",
-            peer -> collection.shows(peer, layout -> !layout.resharding()));
+        collection.awaitLayout("end of the resharding", layout -> !layout.resharding());
         load.check(List.of());
         collection.with(3, 2).awaitRecovery();
         load.check(cluster.peers());

@@ -1,5 +1,6 @@
 package io.sampo.fault;
 
+import io.sampo.harness.Request;
 import io.sampo.harness.Workers;
 import io.sampo.peers.Peer;
 import java.time.Duration;
@@ -21,25 +22,18 @@ final class RoundChanges {
   private final ChangeConsumer steady;
   private final ChangeConsumer late;
 
-  private RoundChanges(
-      ReplicatedCollection collection, List<Peer> peers, long seed, boolean expires) {
+  /** Switches the stream on; {@code peers} receive the requests. */
+  RoundChanges(ReplicatedCollection collection, List<Peer> peers, long seed) {
     this.collection = collection;
     this.peers = List.copyOf(peers);
-    this.expires = expires;
-    this.steady = ChangeConsumer.subscribe(collection, peers, seed);
-    this.late = ChangeConsumer.subscribe(collection, peers, -seed);
-  }
-
-  /** Switches the stream on; {@code peers} receive the requests. */
-  static RoundChanges enable(ReplicatedCollection collection, List<Peer> peers, long seed) {
-    boolean expires = seed / 2 % 2 == 0;
+    expires = seed / 2 % 2 == 0;
     var body =
         "{'metadata': {'sampo_changes': {'retain_sec': 3600}%s}}"
             .formatted(expires ? ", 'sampo_expiry': {'field': 'at', 'after_sec': 0}" : "");
-    collection
-        .cluster()
-        .awaitOk("a change stream", () -> peers.getFirst().send("PATCH", collection.path(), body));
-    return new RoundChanges(collection, peers, seed, expires);
+    var change = Request.of("PATCH", collection.path(), body);
+    collection.cluster().awaitOk("a change stream", () -> peers.getFirst().send(change));
+    steady = new ChangeConsumer(collection, peers, seed);
+    late = new ChangeConsumer(collection, peers, -seed);
   }
 
   void start(Workers workers) {
@@ -52,9 +46,7 @@ final class RoundChanges {
   private void writeExpired(long id) {
     var peer = peers.get((int) (id % peers.size())).within(LIMIT);
     peer.put(
-        collection.path() + "/points",
-        "{'points': [{'id': %d, 'vector': %s, 'payload': {'at': '2001-01-01T00:00:00Z'}}]}"
-            .formatted(id, PointReads.vector(id)));
+        collection.path() + "/points", "{'points': [%s]}".formatted(IdleTenant.point(id, "2001")));
   }
 
   /** Checks both consumers, as in {@link ChangeConsumer#check}. */

@@ -3,9 +3,9 @@ package io.sampo.fault;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
+import com.google.common.collect.Multiset;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The result of a consistency test round.
@@ -16,8 +16,8 @@ import java.util.Map;
  */
 record RoundReport(
     RoundSettings settings,
-    Map<String, Long> faults,
-    Map<String, Long> counts,
+    Multiset<String> faults,
+    Multiset<String> counts,
     List<Failover> failovers,
     Duration recovery,
     int excused,

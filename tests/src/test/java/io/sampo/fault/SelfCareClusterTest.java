@@ -15,14 +15,12 @@ class SelfCareClusterTest extends ClusterTestBase {
 
   @Test
   void oneIsEmptiedAndAnotherLostAndEveryShardHasBothReplicas() {
-    var cluster = clusters.direct(4);
-    cluster.set("cluster.recovery.grace_s", "2");
-    cluster.start();
+    var cluster = clusters.direct(4).set("cluster.recovery.grace_s", "2").start();
     var collection = ReplicatedCollection.create(cluster, 2, 2, 1);
     var staying = List.of(cluster.peer(0), cluster.peer(1));
     try (var load = new Load(collection, staying)) {
       var emptied = cluster.peer(3);
-      drain(cluster.peer(0), emptied);
+      cluster.peer(0).drain(emptied);
       cluster.discard(emptied);
       assertThat(cluster.peer(0).view().orElseThrow().peers()).hasSize(3);
       collection.awaitActive();
@@ -55,7 +53,7 @@ class SelfCareClusterTest extends ClusterTestBase {
       collection.awaitActive();
 
       for (var peer : added) {
-        drain(first.getFirst(), peer);
+        first.getFirst().drain(peer);
         cluster.discard(peer);
       }
       collection.awaitActive();
@@ -73,9 +71,5 @@ class SelfCareClusterTest extends ClusterTestBase {
       cluster.peer(1).patch(one.path(), "{'params': {'replication_factor': %d}}".formatted(factor));
       one.with(2, factor).awaitActive();
     }
-  }
-
-  private static void drain(Peer asked, Peer leaving) {
-    assertThat(asked.remove(leaving.id(), "drain=true&timeout=60").result()).hasToString("true");
   }
 }

@@ -97,7 +97,8 @@ class SlowAndMissingPeersClusterTest extends ClusterTestBase {
 
     cluster.peer(1).kill();
 
-    var query = "{'query': %s, 'limit': 99, 'with_payload': true}".formatted(PointReads.vector(1));
+    var query =
+        "{'query': %s, 'limit': 99, 'with_payload': true}".formatted(ExpectedPoint.vectorOf(1));
     for (var response :
         List.of(
             partial(asked, points + "/query", query),

@@ -3,6 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.google.common.collect.Iterables;
 import io.sampo.harness.Response;
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.LocalCluster;
@@ -181,11 +182,7 @@ class SnapshotClusterTest extends ClusterTestBase {
     assertThat(maker.post(restored, "").toString()).contains("404");
 
     var partial = collection.path() + "/shards/0/snapshot/partial/";
-    var holder =
-        cluster.peers().stream()
-            .filter(peer -> peer.get(partial + "manifest").isOk())
-            .findFirst()
-            .orElseThrow();
+    var holder = Iterables.find(cluster.peers(), peer -> peer.get(partial + "manifest").isOk());
     var itself = "{'peer_url': '%s'}".formatted(holder.process().url());
     assertThat(holder.post(partial + "recover_from", itself).toString())
         .contains("\"result\":false");

@@ -1,5 +1,6 @@
 package io.sampo.fault;
 
+import com.google.common.collect.TreeMultiset;
 import io.sampo.fault.operator.Equipment;
 import io.sampo.fault.operator.OperatorRound;
 import io.sampo.fault.operator.RoundPlan;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.commons.io.function.Uncheck;
 
 /**
@@ -134,11 +134,11 @@ final class Soak {
   }
 
   private void summarize(Duration spent) {
-    var counts = new TreeMap<String, Long>();
-    var begun = new TreeMap<String, Long>();
+    var counts = TreeMultiset.<String>create();
+    var begun = TreeMultiset.<String>create();
     for (var report : reports) {
-      report.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
-      report.faults().forEach((what, count) -> begun.merge(what, count, Long::sum));
+      counts.addAll(report.counts());
+      begun.addAll(report.faults());
     }
     summary.printf("%d rounds in %d minutes.%n%n", reports.size(), spent.toMinutes());
     summary.printf("Faults: %s%n%nOperations: %s%n%n", begun, counts);

@@ -36,6 +36,14 @@ sealed interface Workload {
     private static final int HOT = 25;
 
     private static final int MAX_BATCH = 4;
+    private static final Map<Kind, Integer> KINDS =
+        Map.of(
+            Kind.UPSERT, 90,
+            Kind.DELETE, 30,
+            Kind.OVERWRITE, 24,
+            Kind.SET_A, 23,
+            Kind.SET_B, 23,
+            Kind.DELETE_IF, 10);
 
     private record Seen(long point, long number) {}
 
@@ -58,7 +66,7 @@ sealed interface Workload {
 
     @Override
     public PointWrite nextWrite(Dice dice, long value) {
-      var kind = kind(dice);
+      var kind = dice.weighted(KINDS);
       var last = seen;
       return kind == Kind.DELETE_IF
           ? new PointWrite(kind, Set.of(last.point()), value, last.number())
@@ -72,23 +80,6 @@ sealed interface Workload {
         points.add(dice.below(dice.oneIn(2) ? HOT : POINTS) + 1L);
       }
       return points;
-    }
-
-    private static Kind kind(Dice dice) {
-      int drawn = dice.below(100);
-      if (drawn < 45) {
-        return Kind.UPSERT;
-      }
-      if (drawn < 60) {
-        return Kind.DELETE;
-      }
-      if (drawn < 72) {
-        return Kind.OVERWRITE;
-      }
-      if (drawn < 95) {
-        return dice.oneIn(2) ? Kind.SET_A : Kind.SET_B;
-      }
-      return Kind.DELETE_IF;
     }
 
     @Override
@@ -112,21 +103,15 @@ sealed interface Workload {
     /** An unknown write counts as several, since it makes the checker's search more expensive. */
     private static final int UNKNOWN_WEIGHT = 4;
 
-    /** Repeated by weight. */
-    private static final List<Kind> KINDS =
-        List.of(
-            Kind.UPSERT,
-            Kind.UPSERT,
-            Kind.INSERT,
-            Kind.INSERT,
-            Kind.UPSERT_IF,
-            Kind.UPSERT_IF,
-            Kind.SET_N,
-            Kind.SET_N_IF,
-            Kind.SET_N_IF,
-            Kind.SET_N_IF,
-            Kind.DELETE,
-            Kind.DELETE_IF);
+    private static final Map<Kind, Integer> KINDS =
+        Map.of(
+            Kind.UPSERT, 2,
+            Kind.INSERT, 2,
+            Kind.UPSERT_IF, 2,
+            Kind.SET_N, 1,
+            Kind.SET_N_IF, 3,
+            Kind.DELETE, 1,
+            Kind.DELETE_IF, 1);
 
     private final AtomicLong writes = new AtomicLong();
     private final Map<Long, Long> seen = new ConcurrentHashMap<>();
@@ -152,7 +137,7 @@ sealed interface Workload {
 
     @Override
     public PointWrite nextWrite(Dice dice, long value) {
-      var kind = dice.pick(KINDS);
+      var kind = dice.weighted(KINDS);
       long point = hotPoint(dice);
       long expected = kind.compares() ? seen.getOrDefault(point, value) : 0;
       // Other kinds could change one point of a batch and fail for another.

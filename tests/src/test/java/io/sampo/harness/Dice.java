@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** The random choices of one step. Not thread-safe. */
@@ -38,6 +40,18 @@ public final class Dice {
 
   public <T> T pick(Collection<T> choices) {
     return List.copyOf(choices).get(below(choices.size()));
+  }
+
+  /** Picks a constant with a chance in proportion to its weight. */
+  public <T extends Enum<T>> T weighted(Map<T, Integer> weights) {
+    int left = below(weights.values().stream().mapToInt(Integer::intValue).sum());
+    for (var entry : new EnumMap<>(weights).entrySet()) {
+      left -= entry.getValue();
+      if (left < 0) {
+        return entry.getKey();
+      }
+    }
+    throw new IllegalStateException("no choice has a weight");
   }
 
   public <T> List<T> shuffled(Collection<T> choices) {

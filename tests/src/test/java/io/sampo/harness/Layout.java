@@ -87,6 +87,11 @@ public record Layout(
     return where(replica -> replica.shard() == shard).replicas;
   }
 
+  /** Returns the replicas of the shards that a peer lacks. */
+  public List<Replica> movableTo(long peer) {
+    return where(replica -> state(replica.shard(), peer).isEmpty()).replicas;
+  }
+
   /** Returns the state of a shard's replica on a peer, or an empty text if it has none. */
   public String state(int shard, long peer) {
     return on(peer).stream()

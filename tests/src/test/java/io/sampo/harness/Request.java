@@ -4,7 +4,9 @@ import com.auth0.jwt.JWT;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,13 @@ public record Request(
   public static Request of(String method, String target, String json) {
     return new Request(
         method, method, target, Map.of(), json.replace('\'', '"'), null, MAX_LIMIT, ANY_PEER);
+  }
+
+  /** Creates a request for a collection of two dimensions, with further members of its body. */
+  public static Request creation(String collection, String... members) {
+    var body = new StringJoiner(", ", "{", "}").add("'vectors': {'size': 2, 'distance': 'Dot'}");
+    List.of(members).forEach(body::add);
+    return of("PUT", "/collections/" + collection, body.toString());
   }
 
   public Request named(String other) {

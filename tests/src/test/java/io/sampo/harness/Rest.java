@@ -3,6 +3,7 @@ package io.sampo.harness;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A client of a server's REST API. It sends each request once, and reports any failure in the
@@ -52,6 +53,18 @@ public interface Rest {
 
   default Response put(String path, String json) {
     return send("PUT", path, json);
+  }
+
+  /** Sends a {@link Request#creation}. */
+  default Response create(String collection, String... members) {
+    return send(Request.creation(collection, members));
+  }
+
+  /** Asks to point an alias at a collection. */
+  default Response alias(String alias, String collection) {
+    var target = Json.object("collection_name", collection, "alias_name", alias);
+    var actions = Json.object("actions", List.of(Json.object("create_alias", target)));
+    return post("/collections/aliases", actions.toString());
   }
 
   /** Upserts into the collection at a path, which must succeed, and waits for the points. */

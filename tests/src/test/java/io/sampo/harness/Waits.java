@@ -1,12 +1,14 @@
 package io.sampo.harness;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -69,6 +71,12 @@ public final class Waits {
 
   public static CompletableFuture<Void> run(Runnable action) {
     return CompletableFuture.runAsync(action, task -> Thread.ofVirtual().start(task));
+  }
+
+  /** Runs an action for all items at once, waits for all, and throws the failure of one. */
+  public static <T> void inParallel(Collection<T> items, Consumer<T> action) {
+    var runs = items.stream().map(item -> run(() -> action.accept(item)));
+    join(CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Returns the result of an action, or throws what it threw. */

@@ -1,15 +1,20 @@
 package io.sampo.launcher;
 
-import static io.sampo.launcher.KubernetesManifest.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.contract.SampoProcess;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Tests that the Kubernetes manifests are consistent and that the commands they run exist. */
 class KubernetesManifestTest {
@@ -67,5 +72,49 @@ class KubernetesManifestTest {
     var container = KubernetesManifest.read(file).container();
     assertThat(at(container, "startupProbe", "httpGet", "path")).isEqualTo("/livez");
     assertThat(at(container, "livenessProbe", "httpGet", "path")).isEqualTo("/livez");
+  }
+
+  /** Returns the value at a path of keys and list indexes; fails if there is none. */
+  private static Object at(Object from, Object... path) {
+    Object now = from;
+    for (var step : path) {
+      var next =
+          now instanceof List<?> list ? list.get((Integer) step) : ((Map<?, ?>) now).get(step);
+      if (next == null) {
+        throw new AssertionError("no " + step + " in " + now);
+      }
+      now = next;
+    }
+    return now;
+  }
+
+  /** The objects in a Kubernetes manifest. */
+  private record KubernetesManifest(List<Map<?, ?>> objects) {
+
+    /** Reads a file of {@code k8s/}. */
+    static KubernetesManifest read(String name) {
+      var objects = new ArrayList<Map<?, ?>>();
+      var text = Uncheck.get(() -> Files.readString(SampoProcess.inTree("k8s/" + name)));
+      for (var object : new Load(LoadSettings.builder().build()).loadAllFromString(text)) {
+        objects.add((Map<?, ?>) object);
+      }
+      return new KubernetesManifest(objects);
+    }
+
+    /** Returns the objects of the given kind. */
+    List<Map<?, ?>> all(String kind) {
+      return objects.stream().filter(object -> kind.equals(object.get("kind"))).toList();
+    }
+
+    Object container() {
+      return at(all("StatefulSet").getFirst(), "spec", "template", "spec", "containers", 0);
+    }
+
+    /** Translates a container command to use this source tree's distribution. */
+    static List<String> command(Object words) {
+      var home = SampoProcess.inTree("node/target/dist") + "/";
+      return ((List<?>) words)
+          .stream().map(word -> word.toString().replaceFirst("^/sampo/", home)).toList();
+    }
   }
 }

@@ -19,7 +19,7 @@ record LauncherRun(int exitCode, String output) {
 
   /** Runs the launcher on free ports, with {@code folder} as its working and data directory. */
   static LauncherRun of(Path folder, Map<String, String> environment, String... arguments) {
-    return of(SampoProcess.launcher().orElseThrow(), folder, environment, arguments);
+    return of(SampoProcess.launcher(), folder, environment, arguments);
   }
 
   static LauncherRun of(

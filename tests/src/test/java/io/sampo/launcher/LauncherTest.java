@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class LauncherTest {
   private static final Map<String, String> AS_BUILT = Map.of("SAMPO_BUILD", "never");
-  private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
   private static final Pattern VERSION = Pattern.compile("(?m)^sampo \\d+\\.\\d+\\.\\d+ ");
   private static final int BATCH = 10_000;
 
@@ -131,7 +130,7 @@ class LauncherTest {
     assertThat(server.stop()).isZero();
     assertThat(server.output()).contains("Stopping", "Stopped").doesNotContain("ERROR");
     server.start();
-    assertThat(count(server)).contains("\"count\":1");
+    assertThat(server.count("/collections/kept")).isEqualTo(1);
   }
 
   @Test
@@ -142,7 +141,7 @@ class LauncherTest {
     store(server, 2);
     server.kill();
     server.start();
-    assertThat(count(server)).contains("\"count\":2");
+    assertThat(server.count("/collections/kept")).isEqualTo(2);
   }
 
   @Test
@@ -262,7 +261,7 @@ class LauncherTest {
   @Test
   void worksThroughASymbolicLinkAndKeepsItsDataInTheWorkingFolder() throws IOException {
     var link = folder.resolve("elsewhere");
-    Files.createSymbolicLink(link, SampoProcess.launcher().orElseThrow());
+    Files.createSymbolicLink(link, SampoProcess.launcher());
     var run = LauncherRun.of(link, folder, Map.of(), "--version");
 
     run.assertOutput(0).containsPattern(VERSION);
@@ -270,8 +269,7 @@ class LauncherTest {
 
   @Test
   void aRelativePathWorksWithAnExportedCdPath() throws IOException {
-    Files.createSymbolicLink(
-        folder.resolve("bin"), SampoProcess.launcher().orElseThrow().getParent());
+    Files.createSymbolicLink(folder.resolve("bin"), SampoProcess.launcher().getParent());
 
     var run = LauncherRun.of(Path.of("bin/sampo"), folder, Map.of("CDPATH", ".:/usr"), "--version");
 
@@ -380,9 +378,7 @@ class LauncherTest {
 
       server.environment(Map.of());
       server.start();
-      var count = COUNT.matcher(count(server));
-      assertThat(count.find()).isTrue();
-      assertThat(Integer.parseInt(count.group(1))).isGreaterThanOrEqualTo(stored);
+      assertThat(server.count("/collections/kept")).isGreaterThanOrEqualTo(stored);
     }
   }
 
@@ -413,8 +409,7 @@ class LauncherTest {
     var servers = new ArrayList<SampoProcess>();
     try {
       for (var i = 0; i < 5; i++) {
-        var own = Files.createDirectory(folder.resolve("node-" + i));
-        servers.add(SampoProcess.launched(own, SampoProcess.PRODUCTION));
+        servers.add(SampoProcess.launched(folder.resolve("node-" + i), SampoProcess.PRODUCTION));
       }
       for (var server : servers) {
         server.awaitReady();
@@ -438,7 +433,7 @@ class LauncherTest {
   }
 
   private static void store(Rest server, int id) {
-    server.put("/collections/kept", "{'vectors': {'size': 2, 'distance': 'Dot'}}");
+    server.create("kept");
     upsert(server, id, 1).require(200);
   }
 
@@ -446,10 +441,6 @@ class LauncherTest {
     return server.put(
         "/collections/kept/points?wait=true",
         Json.points(first, first + count, "{'id': %d, 'vector': [1, 2]}"::formatted));
-  }
-
-  private static String count(Rest server) {
-    return server.post("/collections/kept/points/count", "{}").text();
   }
 
   private static String get(Rest server, String path) {

@@ -1,5 +1,7 @@
 package io.sampo.lifetime;
 
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Json;
@@ -7,6 +9,7 @@ import io.sampo.harness.Request;
 import io.sampo.harness.Rest;
 import io.sampo.harness.Violation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -57,10 +60,10 @@ final class AccessSteps {
   /** Returns the weakest token that may write to the key. */
   static String writeToken(Life life, String key) {
     if (!life.traits.keyed()) {
-      return Tokens.of(life.address(), "prw");
+      return token(life.address(), "prw");
     }
     var keys = Keys.TENANTS.contains(key) ? List.of(key, Keys.SHARED) : List.of(key);
-    return Tokens.ofKeys(life.address(), keys);
+    return tokenOfKeys(life.address(), keys);
   }
 
   /** Checks that tokens read what they should, and change nothing beyond their rights. */
@@ -69,16 +72,16 @@ final class AccessSteps {
     var deletion =
         Route.DELETE.at(life.address()).body(Keys.select(key, Json.object("filter", Map.of())));
     var tokens = new ArrayList<String>();
-    tokens.add(Tokens.of(life.address(), "r"));
-    tokens.add(Tokens.of(life.newName(), "rw"));
+    tokens.add(token(life.address(), "r"));
+    tokens.add(token(life.newName(), "rw"));
     if (life.traits.keyed()) {
-      tokens.add(Tokens.ofKeys(life.address(), List.of("other")));
+      tokens.add(tokenOfKeys(life.address(), List.of("other")));
     }
     life.insist(deletion.header(Rest.KEY_HEADER, dice.pick(tokens))).require(403);
 
     var own = life.model.keys.stream().filter(one -> !one.equals(Keys.SHARED)).toList();
     var keys = dice.some(own, 2);
-    var token = keys.isEmpty() ? tokens.getFirst() : Tokens.ofKeys(life.address(), keys);
+    var token = keys.isEmpty() ? tokens.getFirst() : tokenOfKeys(life.address(), keys);
     if (!keys.isEmpty() || life.shards.movingTenant() == null) {
       var scroll = Route.SCROLL.at(life.address()).members("limit", Life.EVERYTHING);
       var found = Json.elements(life.read(scroll.header(Rest.KEY_HEADER, token)).path("points"));
@@ -89,5 +92,22 @@ final class AccessSteps {
               .filter(place -> keys.isEmpty() || keys.contains(place.key()))
               .toList());
     }
+  }
+
+  /** Returns a token for one collection or alias. */
+  private static String token(String collection, String access) {
+    return sign(Json.object("collection", collection, "access", access));
+  }
+
+  /** Returns a token that reads and writes only these shard keys. */
+  private static String tokenOfKeys(String collection, Collection<String> keys) {
+    var bound = keys.stream().map(Keys::json).toList();
+    return sign(Json.object("collection", collection, "access", "krw", "shard_keys", bound));
+  }
+
+  private static String sign(JsonNode access) {
+    return JWT.create()
+        .withPayload(Json.object("access", List.of(access)).toString())
+        .sign(Algorithm.HMAC256(Servers.KEY));
   }
 }

@@ -1,11 +1,10 @@
 package io.sampo.lifetime;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.harness.Json;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Waits;
 import java.time.Instant;
-import java.util.stream.Stream;
 
 /** A moment in a site's archive, with the state that it must restore. */
 record ArchivedMoment(Site site, String collection, Instant time, Model model) {
@@ -14,12 +13,12 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
     site.archiveStatus.await(
         "the archive is up to date",
         status -> {
-          var own = named(life.collection, status.result()).toList();
+          var own = Json.where(status.result(), "collection", life.collection).toList();
           return Waits.unless(
               own.stream().anyMatch(one -> status.isRecent(one.path("age_sec"))), own);
         });
     var time = Instant.ofEpochMilli(System.currentTimeMillis());
-    Waits.pause(Moments.MARGIN);
+    Waits.pause(Saves.MOMENT_MARGIN);
     life.client.note("# the archive has " + time);
     return new ArchivedMoment(site, life.collection, time, life.model);
   }
@@ -77,19 +76,16 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
   }
 
   private boolean hasError() {
-    return named(collection, site.archiveStatus.next().result())
+    return Json.where(site.archiveStatus.next().result(), "collection", collection)
         .anyMatch(status -> status.has("error") || status.has("damage"));
   }
 
   private boolean isListed() {
-    return named(collection, site.servers.archives.get(() -> site.read("/archives")))
+    return Json.where(
+            site.servers.archives.get(() -> site.read("/archives")), "collection", collection)
         .flatMap(archive -> archive.path("ranges").valueStream())
         .anyMatch(range ->
             !Instant.parse(range.path("from").asText()).isAfter(time)
                 && !Instant.parse(range.path("to").asText()).isBefore(time));
-  }
-
-  private static Stream<JsonNode> named(String collection, JsonNode all) {
-    return all.valueStream().filter(one -> one.path("collection").asText().equals(collection));
   }
 }

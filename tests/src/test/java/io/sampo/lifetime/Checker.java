@@ -36,10 +36,7 @@ final class Checker {
   private static Optional<Violation> difference(Model model, JsonNode info, Set<String> keys) {
     var config = asPatch(info.path("config"));
     var vectors = new TreeMap<String, Shape>();
-    config
-        .path("vectors")
-        .properties()
-        .forEach(v -> vectors.put(v.getKey(), Shape.of(v.getValue())));
+    config.path("vectors").forEachEntry((name, params) -> vectors.put(name, Shape.of(params)));
     Json.names(config.path("sparse_vectors")).forEach(name -> vectors.put(name, Shape.SPARSE));
     if (!vectors.equals(model.vectors)) {
       return differ("the vectors' definitions differ", vectors, model.vectors);

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Sends the requests of one life to the peers in turn, and records those that change something.
@@ -44,11 +46,7 @@ final class Client {
 
   /** Sends a change that is safe to repeat until its outcome is known. */
   Response insist(Request request) {
-    var response = attempt(request);
-    while (response.excused()) {
-      response = attempt(request);
-    }
-    return response;
+    return untilKnown(() -> attempt(request));
   }
 
   /** Like {@link #insist}, but leaves a planned outage to a later change. */
@@ -60,11 +58,15 @@ final class Client {
 
   /** Sends a read, and again after an outage. */
   Response read(Request request) {
-    var response = send(request, outages.awaitCalm());
-    while (response.excused()) {
-      response = send(request, outages.awaitCalm());
-    }
-    return response;
+    return untilKnown(() -> send(request, outages.awaitCalm()));
+  }
+
+  /** Repeats an attempt as long as an outage hides its outcome. */
+  static Response untilKnown(Supplier<Response> attempt) {
+    return Stream.generate(attempt)
+        .filter(response -> !response.excused())
+        .findFirst()
+        .orElseThrow();
   }
 
   private Response send(Request request, Outages.Turn turn) {

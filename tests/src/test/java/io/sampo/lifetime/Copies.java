@@ -100,8 +100,8 @@ final class Copies {
     life.checkPoints();
     var target = life.newName();
     var file = target + dice.pick(List.of(".parquet", ".jsonl", ".jsonl.gz"));
-    Commands.run(life, "export", life.collection, file);
-    Commands.run(life, "load", file, "--collection", target);
+    life.runCommand("export", life.collection, file);
+    life.runCommand("load", file, "--collection", target);
     var loaded =
         life.model.with(model -> {
           model.settings.keySet().removeIf(path -> path.startsWith("metadata/sampo_"));

@@ -143,8 +143,7 @@ class CoverageTest {
     } else if (schema.has("properties")) {
       schema
           .path("properties")
-          .properties()
-          .forEach(p -> addLeaves(p.getValue(), path + "/" + p.getKey(), leaves));
+          .forEachEntry((name, of) -> addLeaves(of, path + "/" + name, leaves));
     } else if (schema.path("additionalProperties").isObject()) {
       addLeaves(schema.path("additionalProperties"), path + "/*", leaves);
     } else {

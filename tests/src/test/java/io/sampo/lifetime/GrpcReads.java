@@ -45,7 +45,7 @@ final class GrpcReads implements AutoCloseable {
 
   /** Connects to the peers to which there is no connection. All peers must be up. */
   void connect() {
-    var key = GrpcClients.headers(Rest.KEY_HEADER, Tokens.KEY);
+    var key = GrpcClients.headers(Rest.KEY_HEADER, Servers.KEY);
     for (int peer = 0; peer < servers.count(); peer++) {
       targets.computeIfAbsent(
           peer, one -> new GrpcTarget(servers.peer(one).process().grpcPort(), key));

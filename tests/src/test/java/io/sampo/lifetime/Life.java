@@ -109,11 +109,7 @@ final class Life {
 
   /** Sends a change that is safe to repeat until its outcome is known. */
   Response insist(Request request) {
-    var response = attempt(request);
-    while (response.excused()) {
-      response = attempt(request);
-    }
-    return response;
+    return Client.untilKnown(() -> attempt(request));
   }
 
   /** Sends a change until it is acknowledged, or has evidently happened during an outage. */
@@ -130,6 +126,26 @@ final class Life {
       response = client.attempt(response.request());
     }
     response.require(200);
+  }
+
+  /**
+   * Runs a {@code sampo} command against the first peer and in its folder, and again if it fails
+   * during an outage.
+   */
+  void runCommand(String... arguments) {
+    while (true) {
+      recover();
+      int epoch = outages.awaitCalm().epoch();
+      var peer = servers.peer(0);
+      var result =
+          peer.cli(List.of(arguments)).in(peer.process().folder()).within(Waits.LIMIT).run();
+      client.note("sampo " + String.join(" ", arguments) + " -> " + result.code());
+      if (result.code() == 0) {
+        return;
+      }
+      var kind = "sampo " + arguments[0] + " failed";
+      Violation.require(outages.happenedSince(epoch), kind, "%s", result.output());
+    }
   }
 
   /**
@@ -191,9 +207,8 @@ final class Life {
         all.addAll(scroll(Keys.select(moving, Json.object("filter", filter)), peer));
       }
       for (var point : all) {
-        if (found.put(placeOf(point), point) != null) {
-          throw new Violation("a point is returned twice", point.toString());
-        }
+        Violation.require(
+            found.put(placeOf(point), point) == null, "a point is returned twice", "%s", point);
       }
     }
     return found;

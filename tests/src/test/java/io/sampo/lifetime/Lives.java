@@ -35,10 +35,7 @@ record Lives(List<SiteLife> members, BiConsumer<SiteLife, RuntimeException> onFa
   }
 
   void forEach(Consumer<SiteLife> action) {
-    living().stream()
-        .map(one -> Waits.start(() -> attempt(one, action)))
-        .toList()
-        .forEach(Waits::join);
+    Waits.inParallel(living(), one -> attempt(one, action));
   }
 
   /** Like {@link #forEach}, and returns the result of each life. */
@@ -48,13 +45,11 @@ record Lives(List<SiteLife> members, BiConsumer<SiteLife, RuntimeException> onFa
     return one -> Objects.requireNonNull(results.get(one));
   }
 
-  private boolean attempt(SiteLife one, Consumer<SiteLife> action) {
+  private void attempt(SiteLife one, Consumer<SiteLife> action) {
     try {
       action.accept(one);
-      return true;
     } catch (RuntimeException e) {
       onFailure.accept(one, e);
-      return false;
     }
   }
 

@@ -25,11 +25,8 @@ record Operator(Sites sites) {
     var command = new ArrayList<>(List.of("follow", sites.primary().name));
     command.addAll(List.of("--export", folder.toString()));
     command.addAll(List.of(options));
-    var life =
-        sites
-            .standby()
-            .newLife("operator", new Traits(1, false, false, false, false, false, false));
-    Commands.run(life, command.toArray(String[]::new));
+    var traits = new Traits(1, false, false, false, false, false, false);
+    sites.standby().newLife("operator", traits).runCommand(command.toArray(String[]::new));
     return folder;
   }
 

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,13 +135,11 @@ final class Outages implements AutoCloseable {
     Waits.await(() -> runUp.await(MAX_RUN_UP.toMillis(), TimeUnit.MILLISECONDS));
     Waits.pause(Duration.ofNanos(1_000L * dice.below(MAX_KILL_MICROS)));
     advance();
-    int victim = dice.below(servers.countWithListener());
+    var peers = servers.cluster.peers();
+    int victim = dice.below(peers.size());
     switch (dice.below(8)) {
       case 0 -> servers.peer(victim).terminate();
-      case 1 ->
-          IntStream.range(0, servers.countWithListener())
-              .mapToObj(servers::peer)
-              .forEach(Peer::kill);
+      case 1 -> peers.forEach(Peer::kill);
       default -> servers.peer(victim).kill();
     }
     var absence = new CountDownLatch(gathering.late);

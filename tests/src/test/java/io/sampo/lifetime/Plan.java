@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +94,7 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
       var steps =
           (killed ? !dice.oneIn(4) : dice.oneIn(STEPS_PER_STORY))
               ? tell(dice, killed ? KILLED : STORIES, traits)
-              : List.of(drawStep(dice, weights));
+              : List.of(dice.weighted(weights));
       steps.forEach(step -> entries.add(new Entry(step, dice.seed(), dice.oneIn(4), null)));
       if (killed) {
         killedAt.removeFirst();
@@ -117,17 +116,6 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
             .filter(story -> story.stream().noneMatch(List::isEmpty))
             .toList();
     return dice.pick(fitting).stream().map(dice::pick).toList();
-  }
-
-  private static Step drawStep(Dice dice, Map<Step, Integer> weights) {
-    int left = dice.below(weights.values().stream().mapToInt(Integer::intValue).sum());
-    for (var entry : weights.entrySet()) {
-      left -= entry.getValue();
-      if (left < 0) {
-        return entry.getKey();
-      }
-    }
-    throw new IllegalStateException("no step has a weight");
   }
 
   Plan with(List<Entry> others) {

@@ -53,12 +53,14 @@ final class Probes {
 
   private void count(Condition condition) {
     int count = read(Route.COUNT, condition, Json.object("exact", true)).path("count").asInt();
-    if (count != model.matching(key, condition).size()) {
-      throw new Violation(
-          "a count differs",
-          "%d for %s, expected %s"
-              .formatted(count, condition.json(), model.matching(key, condition)));
-    }
+    var expected = model.matching(key, condition);
+    Violation.require(
+        count == expected.size(),
+        "a count differs",
+        "%d for %s, not %s",
+        count,
+        condition.json(),
+        expected);
   }
 
   private void retrieve() {
@@ -80,7 +82,7 @@ final class Probes {
     for (var place : model.matching(key, Condition.ALL)) {
       var value = model.point(place).vectors().get(name);
       if (value != null) {
-        Scores.of(shape, query, value.stored()).ifPresent(score -> expected.put(place, score));
+        shape.score(query, value.stored()).ifPresent(score -> expected.put(place, score));
       }
     }
     boolean exact = dice.oneIn(2) || !(shape.isSparse() || life.traits.cold());
@@ -95,7 +97,7 @@ final class Probes {
     double scale = expected.values().stream().mapToDouble(Math::abs).max().orElse(0);
     for (var hit : exact && !weighted ? hits : List.<JsonNode>of()) {
       double score = expected.getOrDefault(life.placeOf(hit), 0.0);
-      if (Math.abs(hit.path("score").asDouble() - score) > Scores.tolerance(shape, query, scale)) {
+      if (Math.abs(hit.path("score").asDouble() - score) > shape.scoreTolerance(query, scale)) {
         throw new Violation(
             "a score differs", "%s of %s for %s, expected %s".formatted(hit, shape, query, score));
       }

@@ -45,7 +45,7 @@ final class Results {
 
   /** Adds the errors in the peers' logs. No step or outage is a reason for one. */
   synchronized void addErrors(Servers servers) {
-    errors.addAll(servers.logged("Z ERROR "));
+    errors.addAll(servers.cluster.logged("Z ERROR "));
   }
 
   Path write(String name, String text) {

@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Json;
 import io.sampo.harness.Layout;
@@ -7,8 +8,10 @@ import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,10 +23,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Steps that save a collection in a backup, in snapshots or in its archive, and restore it. */
 final class Saves {
+  /** Keeps the next write out of a moment's millisecond. */
+  static final Duration MOMENT_MARGIN = Duration.ofMillis(5);
+
   /** Where a state is kept. */
   private sealed interface Source {}
 
@@ -142,7 +149,42 @@ final class Saves {
       DefinitionSteps.patch(life, dice, Map.of(Setting.CHANGES, changes));
     }
     archived.add(life.collection);
-    save(dice, () -> new Moment(Moments.mark(life)));
+    save(dice, () -> new Moment(mark()));
+  }
+
+  /** Returns a restorable moment at which the collection was as it is now. */
+  private Instant mark() {
+    while (true) {
+      Waits.pause(MOMENT_MARGIN);
+      var earliest = Instant.now();
+      // A change of settings counts from when the archiving peer has learned of it.
+      awaitRange(earliest);
+      var moment = Instant.ofEpochMilli(System.currentTimeMillis());
+      if (!awaitRange(moment).isAfter(moment)) {
+        Waits.pause(MOMENT_MARGIN);
+        return moment;
+      }
+    }
+  }
+
+  /** Waits for a range that reaches beyond the moment, and returns its start. */
+  private Instant awaitRange(Instant moment) {
+    return Waits.until(
+            "the archive has a moment",
+            () ->
+                ranges()
+                    .filter(range -> Instant.parse(range.path("to").asText()).isAfter(moment))
+                    .map(range -> Instant.parse(range.path("from").asText()))
+                    .min(Comparator.naturalOrder()),
+            start -> Waits.unless(start.isPresent(), ranges().toList() + " lacks " + moment))
+        .orElseThrow();
+  }
+
+  private Stream<JsonNode> ranges() {
+    var all = life.servers.archives.get(() -> life.client.read(Route.ARCHIVES.at()).result());
+    return Json.where(all, "collection", life.collection)
+        .filter(archive -> archive.path("active").asBoolean())
+        .flatMap(archive -> archive.path("ranges").valueStream());
   }
 
   private Source save(Dice dice, Supplier<Source> action) {

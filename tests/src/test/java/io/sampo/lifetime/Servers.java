@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The peers that all lives share. One thread restarts them; any thread may send requests. */
 final class Servers implements AutoCloseable {
+  static final String KEY = "the-key-of-the-lifetime-test-servers";
   static final Duration IDLE = Duration.ofSeconds(3);
 
   /** How long a peer may wait for a processor before it counts as down. */
@@ -29,8 +29,7 @@ final class Servers implements AutoCloseable {
   /** The archives of all lives. */
   final SharedRead archives = new SharedRead(Duration.ofSeconds(1));
 
-  private final LocalCluster cluster;
-  private final List<Peer> peers = new CopyOnWriteArrayList<>();
+  final LocalCluster cluster;
   private final Map<String, String> settings = new HashMap<>();
   private final boolean standalone;
   private final boolean hasListener;
@@ -42,70 +41,61 @@ final class Servers implements AutoCloseable {
     this.hasListener = hasListener;
     this.standalone = standalone;
     cluster = LocalCluster.direct(folder, count + (hasListener ? 1 : 0));
-    cluster.peers().forEach(this::add);
-    peers.stream().skip(count).forEach(peer -> peer.set("storage.node_type", "Listener"));
+    cluster.peers().forEach(this::configure);
+    cluster.peers().stream().skip(count).forEach(peer -> peer.set("storage.node_type", "Listener"));
     set("service.jwt_rbac", "true");
     set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
     set("storage.snapshots_config.archive_interval_sec", "1");
     set("cluster.consensus.silence_limit_ms", Long.toString(SILENCE.toMillis()));
   }
 
-  private void add(Peer peer) {
+  private void configure(Peer peer) {
     peer.heap(HEAP_MEGABYTES);
-    peer.requireKey(Tokens.KEY);
+    peer.requireKey(KEY);
     settings.forEach(peer::set);
-    peers.add(peer);
   }
 
   /** Sets a configuration key of all peers for later starts. */
   void set(String key, String value) {
     settings.put(key, value);
-    peers.forEach(peer -> peer.set(key, value));
+    cluster.set(key, value);
   }
 
   /** Lets another peer join, while no life sends requests. */
   void addPeer() {
-    add(cluster.add());
+    configure(cluster.add());
     start();
   }
 
   /** Starts the peers that are down, and waits until they all follow one leader. */
   void start() {
+    var peers = cluster.peers();
     peers.stream()
         .filter(peer -> !peer.isRunning())
         .forEach(standalone ? Peer::launchStandalone : Peer::launch);
     peers.forEach(peer -> peer.process().awaitReady(Waits.LIMIT));
     if (!standalone) {
-      Waits.until(
-          "the peers agree", () -> Waits.unless(agree(), peers.stream().map(Peer::view).toList()));
+      cluster.await("agreement", cluster::views, views -> agree(peers, views));
     }
     peers.stream().skip(ids.size()).forEach(peer -> ids.add(peer.id()));
   }
 
   /** Allows other commit indexes, because reshardings and transfers go on meanwhile. */
-  private boolean agree() {
-    var views =
-        peers.stream()
-            .flatMap(peer -> peer.view().stream())
-            .filter(
-                view -> view.leader() != 0 && view.voter() && view.peers().size() == peers.size())
-            .toList();
+  private static boolean agree(List<Peer> peers, List<ClusterView> views) {
     return views.size() == peers.size()
+        && views.stream().allMatch(view -> view.leader() != 0 && view.voter())
+        && views.stream().allMatch(view -> view.peers().size() == peers.size())
         && views.stream().map(ClusterView::leader).distinct().count() == 1
         && peers.stream().allMatch(Peer::isReady);
   }
 
   Peer peer(int number) {
-    return peers.get(number);
+    return cluster.peer(number);
   }
 
   /** Returns the number of normal peers. */
   int count() {
-    return peers.size() - (hasListener ? 1 : 0);
-  }
-
-  int countWithListener() {
-    return peers.size();
+    return cluster.peers().size() - (hasListener ? 1 : 0);
   }
 
   Optional<Long> listenerId() {
@@ -119,11 +109,6 @@ final class Servers implements AutoCloseable {
 
   int numberOf(long id) {
     return standalone ? 0 : ids.indexOf(id);
-  }
-
-  /** Returns the lines of the peers' logs that contain a text. */
-  List<String> logged(String text) {
-    return cluster.logged(text);
   }
 
   /** Returns the routes on which a request has succeeded. */

@@ -141,9 +141,8 @@ final class Shards {
         });
     var layout = Objects.requireNonNull(last.get());
     reshardedTo.forEach((key, allowed) -> {
-      if (!allowed.contains(layout.shardCounts().getOrDefault(key, 0))) {
-        throw new Violation("the number of shards differs", layout + ", expected " + allowed);
-      }
+      boolean isAllowed = allowed.contains(layout.shardCounts().getOrDefault(key, 0));
+      Violation.require(isAllowed, "the number of shards differs", "%s, not %s", layout, allowed);
     });
     grown.forEach((key, shards) -> {
       if (shards.equals(layout.shardCounts().get(key))) {
@@ -224,11 +223,7 @@ final class Shards {
   private void createPlacedKey(Dice dice, String key, int shards) {
     var peers = new ArrayList<>(dice.shuffled(life.servers.ids()).subList(0, factor()));
     life.servers.listenerId().ifPresent(peers::add);
-    var request = Route.CREATE_KEY.at(life.collection).patient();
-    life.define(
-        dice,
-        request.members("shard_key", Keys.json(key), "shards_number", shards, "placement", peers),
-        model -> model.keys.add(key));
+    life.define(dice, keyCreation(key, shards, "placement", peers), model -> model.keys.add(key));
     life.recover();
     Waits.until(
         "the placement is shown",
@@ -259,11 +254,13 @@ final class Shards {
   }
 
   void createKey(Dice dice, String key, int shards) {
-    var request = Route.CREATE_KEY.at(life.collection).patient();
-    life.define(
-        dice,
-        request.members("shard_key", Keys.json(key), "shards_number", shards),
-        model -> model.keys.add(key));
+    life.define(dice, keyCreation(key, shards), model -> model.keys.add(key));
+  }
+
+  /** Returns the request for a key, whose further members are names and values in turn. */
+  private Request keyCreation(String key, int shards, Object... members) {
+    var body = Json.object("shard_key", Keys.json(key), "shards_number", shards);
+    return Route.CREATE_KEY.at(life.collection).patient().body(body.setAll(Json.object(members)));
   }
 
   /**
@@ -286,11 +283,9 @@ final class Shards {
     if (life.model.keys.contains(key)) {
       dropKey(dice, key);
     }
-    var body = Json.object("shard_key", Keys.json(key), "shards_number", dice.between(1, 2));
-    body.put("replication_factor", life.servers.count());
     life.define(
         dice,
-        Route.CREATE_KEY.at(life.collection).patient().body(body),
+        keyCreation(key, dice.between(1, 2), "replication_factor", life.servers.count()),
         model -> {
           model.keys.add(key);
           model.replicatedKeys.add(key);
@@ -335,11 +330,10 @@ final class Shards {
     var shared = Keys.TENANTS.stream().filter(key -> !life.model.keys.contains(key)).toList();
     if (tenant == null && !shared.isEmpty()) {
       var key = dice.pick(shared);
-      var body = Json.object("shard_key", key, "shards_number", 1, "replication_factor", 1);
       life.recover();
       tenant = key;
       life.ensure(
-          Route.CREATE_KEY.at(life.collection).patient().body(body.put("initial_state", "Partial")),
+          keyCreation(key, 1, "replication_factor", 1, "initial_state", "Partial"),
           () -> layout().shardCounts().containsKey(key));
     }
   }

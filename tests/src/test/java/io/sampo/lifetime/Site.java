@@ -60,7 +60,7 @@ final class Site implements Rest, AutoCloseable {
   void addRemote(Site other) {
     var url = "http://" + other.link.host(0, 1) + ":" + other.port();
     servers.set("remotes." + other.name + ".urls", url);
-    servers.set("remotes." + other.name + ".api_key", Tokens.KEY);
+    servers.set("remotes." + other.name + ".api_key", Servers.KEY);
   }
 
   Life newLife(String prefix, Traits traits) {
@@ -75,18 +75,14 @@ final class Site implements Rest, AutoCloseable {
 
   /** Copies the volume of the running peer at one instant, as a snapshot of its disk does. */
   void copyVolume(Path target) {
-    servers.peer(0).copyWhilePaused(volume(), target);
+    servers.peer(0).copyWhilePaused(servers.peer(0).storage(), target);
   }
 
   /** Starts the peer, which must be down, on a copy of a volume. That uses the copy up. */
   void startOn(Path copy) {
-    Shell.delete(volume());
-    Uncheck.run(() -> Files.move(copy, volume()));
+    Shell.delete(servers.peer(0).storage());
+    Uncheck.run(() -> Files.move(copy, servers.peer(0).storage()));
     servers.start();
-  }
-
-  private Path volume() {
-    return servers.peer(0).process().folder().resolve("storage");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import com.google.common.collect.Sets;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Json;
 import io.sampo.harness.Violation;
@@ -15,25 +16,18 @@ import org.jspecify.annotations.Nullable;
 final class SiteLife {
   /** The steps of a life that both sites treat alike. */
   private static final Set<Step> STEPS =
-      EnumSet.of(
-          Step.UPSERT,
-          Step.DELETE,
-          Step.UPDATE_VECTORS,
-          Step.DELETE_VECTORS,
-          Step.SET_PAYLOAD,
-          Step.OVERWRITE_PAYLOAD,
-          Step.DELETE_PAYLOAD,
-          Step.CLEAR_PAYLOAD,
-          Step.BATCH,
-          Step.SPARSE_SETTINGS,
-          Step.ADD_VECTOR,
-          Step.DROP_VECTOR,
-          Step.REPLACE_VECTOR,
-          Step.CREATE_INDEX,
-          Step.DROP_INDEX,
-          Step.CREATE_KEY,
-          Step.DROP_KEY,
-          Step.RESHARD);
+      Sets.union(
+          EnumSet.range(Step.UPSERT, Step.BATCH),
+          EnumSet.of(
+              Step.SPARSE_SETTINGS,
+              Step.ADD_VECTOR,
+              Step.DROP_VECTOR,
+              Step.REPLACE_VECTOR,
+              Step.CREATE_INDEX,
+              Step.DROP_INDEX,
+              Step.CREATE_KEY,
+              Step.DROP_KEY,
+              Step.RESHARD));
 
   final Dice dice;
   final StreamCopy reader = new StreamCopy();

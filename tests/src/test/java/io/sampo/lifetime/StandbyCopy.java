@@ -63,16 +63,12 @@ record StandbyCopy(Site standby, SiteLife owner) {
   }
 
   private boolean isInSync(Status.Reading status) {
-    var own = find(status);
+    var own = find(status, owner.life().collection);
     return own.path("state").asText().equals("following") && status.isRecent(own.path("lag_sec"));
   }
 
   private boolean isDiverged(Status.Reading status) {
-    return find(status).path("state").asText().equals("diverged");
-  }
-
-  private JsonNode find(Status.Reading status) {
-    return find(status, owner.life().collection);
+    return find(status, owner.life().collection).path("state").asText().equals("diverged");
   }
 
   private static JsonNode find(Status.Reading status, String collection) {
@@ -81,7 +77,7 @@ record StandbyCopy(Site standby, SiteLife owner) {
   }
 
   private String describe(Status.Reading status) {
-    var own = find(status);
+    var own = find(status, owner.life().collection);
     return (own.isMissingNode() ? "it does not list " + owner.life().collection : own.toString())
         + " "
         + status.result().path("error").asText();

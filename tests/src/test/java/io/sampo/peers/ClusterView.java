@@ -1,6 +1,7 @@
 package io.sampo.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -30,9 +31,7 @@ public record ClusterView(
     var peers = new TreeMap<Long, String>();
     result
         .path("peers")
-        .properties()
-        .forEach(
-            peer -> peers.put(Long.parseLong(peer.getKey()), peer.getValue().path("uri").asText()));
+        .forEachEntry((id, peer) -> peers.put(Long.parseLong(id), peer.path("uri").asText()));
     var raft = result.path("raft_info");
     return new ClusterView(
         result.path("peer_id").asLong(),
@@ -47,5 +46,10 @@ public record ClusterView(
 
   boolean leads() {
     return leader == peerId && leader != 0;
+  }
+
+  /** Returns the parts in which peers that agree are equal. */
+  List<Object> shared() {
+    return List.of(leader, term, commit, peers);
   }
 }

@@ -18,16 +18,12 @@ public final class CpuLimit implements AutoCloseable {
   private final Peer peer;
   private final Path group;
 
-  private CpuLimit(Peer peer, Path group) {
-    this.peer = peer;
-    this.group = group;
-  }
-
   /** Limits the peer from its next start. A high weight gives it its quota on a busy machine. */
-  public static CpuLimit install(Peer peer, double cores) throws IOException {
+  public CpuLimit(Peer peer, double cores) throws IOException {
+    this.peer = peer;
     boolean isV1 = Files.exists(V1_ROOT.resolve("cpu.cfs_quota_us"));
     var name = "sampo-test-%d-%d".formatted(ProcessHandle.current().pid(), peer.p2pPort());
-    var group = Files.createDirectory((isV1 ? V1_ROOT : V2_ROOT).resolve(name));
+    group = Files.createDirectory((isV1 ? V1_ROOT : V2_ROOT).resolve(name));
     var quota = Long.toString(Math.round(cores * PERIOD_MICROS));
     if (isV1) {
       Files.writeString(group.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
@@ -47,10 +43,9 @@ public final class CpuLimit implements AutoCloseable {
         unset QDRANT__CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC
         exec '%s' "$@"
         """
-            .formatted(group, SampoProcess.launcher().orElseThrow()));
+            .formatted(group, SampoProcess.launcher()));
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
     peer.process().launcher(launcher);
-    return new CpuLimit(peer, group);
   }
 
   /** Returns true if the kernel has ever had to stop the peer. */

@@ -8,7 +8,6 @@ import io.sampo.harness.Rest;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
 import io.sampo.junit.process.Shell;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -25,7 +24,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.commons.io.function.Uncheck;
 
 /**
  * A cluster of local peer processes. The first peer bootstraps it and the others join. {@link
@@ -92,10 +90,8 @@ public final class LocalCluster implements AutoCloseable {
 
   private Peer add(Optional<String> bootstrap, Consumer<Peer> place) {
     int number = numbers.getAndIncrement();
-    var own = Uncheck.get(() -> Files.createDirectories(folder.resolve("peer-" + number)));
-    var peer =
-        new Peer(
-            number, links.isPresent() ? "peer" + number + ".test" : "127.0.0.1", own, bootstrap);
+    var host = links.isPresent() ? "peer" + number + ".test" : "127.0.0.1";
+    var peer = new Peer(number, host, folder.resolve("peer-" + number), bootstrap);
     place.accept(peer);
     links.ifPresent(network -> network.add(peer));
     peers.add(peer);
@@ -104,9 +100,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Deletes all data of a stopped peer. */
   public void wipe(Peer peer) {
-    peer.disk()
-        .ifPresentOrElse(
-            SmallDisk::erase, () -> Shell.delete(peer.process().folder().resolve("storage")));
+    peer.disk().ifPresentOrElse(SmallDisk::erase, () -> Shell.delete(peer.storage()));
     Shell.delete(peer.process().folder().resolve("snapshots"));
   }
 
@@ -131,6 +125,11 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the peers that are alive and not paused. */
   public List<Peer> running() {
     return peers.stream().filter(Peer::isRunning).toList();
+  }
+
+  /** Returns the views of the running peers that respond. */
+  public List<ClusterView> views() {
+    return running().stream().flatMap(peer -> peer.view().stream()).toList();
   }
 
   /** Returns all peers but these. */
@@ -262,12 +261,9 @@ public final class LocalCluster implements AutoCloseable {
 
   private boolean agree() {
     var running = running();
-    var views = running.stream().flatMap(peer -> peer.view().stream()).toList();
+    var views = views();
     return views.size() == running.size()
-        && views.stream().map(ClusterView::leader).distinct().count() == 1
-        && views.stream().map(ClusterView::commit).distinct().count() == 1
-        && views.stream().map(ClusterView::peers).distinct().count() == 1
-        && views.stream().map(ClusterView::term).distinct().count() == 1
+        && views.stream().map(ClusterView::shared).distinct().count() == 1
         && views.stream().anyMatch(ClusterView::leads)
         && views.stream().filter(ClusterView::voter).count() == Math.min(views.size(), MAX_VOTERS)
         && views.stream().allMatch(view -> view.thread().equals("working"))

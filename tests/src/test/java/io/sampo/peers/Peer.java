@@ -108,6 +108,10 @@ public final class Peer implements Rest, AutoCloseable {
     return process;
   }
 
+  public Path storage() {
+    return process.folder().resolve("storage");
+  }
+
   /** Sets a configuration key, such as {@code storage.node_type}, for later starts. */
   public void set(String name, String value) {
     settings.put(SampoProcess.variable(name), value);
@@ -147,7 +151,7 @@ public final class Peer implements Rest, AutoCloseable {
 
   /** Gives the peer a wall clock of its own from its next start. */
   public void installClock() {
-    clock = Optional.of(PeerClock.create(process.folder()));
+    clock = Optional.of(new PeerClock(process.folder()));
   }
 
   /** Returns the clock from {@link #installClock}. */
@@ -161,7 +165,7 @@ public final class Peer implements Rest, AutoCloseable {
    * @param size such as {@code 256m}
    */
   public SmallDisk installDisk(String size) {
-    disk = Optional.of(SmallDisk.mount(this, size));
+    disk = Optional.of(new SmallDisk(this, size));
     return disk.get();
   }
 
@@ -317,10 +321,14 @@ public final class Peer implements Rest, AutoCloseable {
     return delete("/cluster/peer/" + id + (query.isEmpty() ? "" : "?" + query));
   }
 
+  /** Asks this peer to drain and remove another, which must succeed. */
+  public void drain(Peer leaving) {
+    assertThat(remove(leaving.id(), "drain=true&timeout=60").result()).hasToString("true");
+  }
+
   /** Creates a small collection of one shard. */
   public Response create(String collection, Duration limit) {
-    var body = "{'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1}";
-    return send(timed(Request.of("PUT", "/collections/" + collection, body), limit));
+    return send(timed(Request.creation(collection, "'shard_number': 1"), limit));
   }
 
   public Response drop(String collection, Duration limit) {

@@ -1,7 +1,6 @@
 package io.sampo.peers;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,18 +18,13 @@ public final class PeerClock {
   private final Path offsetFile;
   private List<Path> sharedMemory = List.of();
 
-  private PeerClock(Path library, Path offsetFile) {
-    this.library = library;
-    this.offsetFile = offsetFile;
+  PeerClock(Path folder) {
+    library = Uncheck.get(PeerClock::findLibrary);
+    offsetFile = folder.resolve("clock-offset");
+    setOffset(Duration.ZERO);
   }
 
-  static PeerClock create(Path folder) {
-    var clock = new PeerClock(findLibrary(), folder.resolve("clock-offset"));
-    clock.setOffset(Duration.ZERO);
-    return clock;
-  }
-
-  private static Path findLibrary() {
+  private static Path findLibrary() throws IOException {
     try (var architectures = Files.list(Path.of("/usr/lib"))) {
       return architectures
           .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
@@ -39,8 +33,6 @@ public final class PeerClock {
           .orElseThrow(() ->
               new IllegalStateException(
                   "Skewed clocks need Debian's libfaketime. ./dev test --long installs it, and ./dev faults soak --without clocks runs without it."));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.commons.io.IOUtils;
 
 /**
  * One proxied connection: two sockets, with a reader and a writer thread per direction, so that a
@@ -99,16 +100,7 @@ final class ProxiedConnection {
 
   void close() {
     network.ended(this);
-    close(caller);
-    close(target);
-  }
-
-  private static void close(Socket socket) {
-    try {
-      socket.close();
-    } catch (IOException _) {
-      // The socket is unusable either way.
-    }
+    IOUtils.closeQuietly(caller, target);
   }
 
   /** Resets a connection, as a closed port does. */

@@ -1,10 +1,8 @@
 package io.sampo.peers;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.apache.commons.io.function.Uncheck;
 
 /**
@@ -40,9 +38,14 @@ public final class SmallDisk implements AutoCloseable {
   private final Process keeper;
   private boolean closed;
 
-  private SmallDisk(Peer peer, Process keeper) {
+  /** Mounts a new disk as the peer's storage. */
+  SmallDisk(Peer peer, String size) {
     this.peer = peer;
-    this.keeper = keeper;
+    var point = Uncheck.get(() -> Files.createDirectories(peer.storage())).toAbsolutePath();
+    var shell =
+        new ProcessBuilder("sh", "-c", KEEPER, "sh", point + ".img", point.toString(), size);
+    keeper = Uncheck.get(shell.redirectErrorStream(true)::start);
+    run("true");
   }
 
   /** Returns whether this process may mount a disk. */
@@ -51,29 +54,9 @@ public final class SmallDisk implements AutoCloseable {
         && System.getProperty("user.name").equals("root");
   }
 
-  static SmallDisk mount(Peer peer, String size) {
-    try {
-      var point = Files.createDirectories(folderOf(peer)).toAbsolutePath().toString();
-      var disk =
-          new SmallDisk(
-              peer,
-              new ProcessBuilder("sh", "-c", KEEPER, "sh", point + ".img", point, size)
-                  .redirectErrorStream(true)
-                  .start());
-      disk.run("true");
-      return disk;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Path folderOf(Peer peer) {
-    return peer.process().folder().resolve("storage");
-  }
-
   /** Returns the free bytes. */
   public long space() {
-    return folderOf(peer).toFile().getUsableSpace();
+    return peer.storage().toFile().getUsableSpace();
   }
 
   /** Takes all free space, as another process would. */

@@ -28,10 +28,8 @@ public record DataSet(
 
   public static DataSet read(Path folder) throws IOException {
     var filters = new LinkedHashMap<String, JsonNode>();
-    Json.MAPPER
-        .readTree(folder.resolve("filters.json").toFile())
-        .properties()
-        .forEach(named -> filters.put(named.getKey(), named.getValue().get("filter")));
+    var named = Json.MAPPER.readTree(folder.resolve("filters.json").toFile());
+    named.forEachEntry((name, entry) -> filters.put(name, entry.get("filter")));
     var truth = folder.resolve("truth.json.gz");
     var set =
         new DataSet(

@@ -9,15 +9,13 @@ import java.util.Set;
  * with a named vector for each other metric.
  */
 enum DataSetCollection {
-  COSINE(Set.of(Metric.COSINE), true),
-  METRICS(Set.of(Metric.DOT, Metric.EUCLID, Metric.MANHATTAN), false);
+  COSINE(Set.of(Metric.COSINE)),
+  METRICS(Set.of(Metric.DOT, Metric.EUCLID, Metric.MANHATTAN));
 
   private final Set<Metric> metrics;
-  private final boolean withPayload;
 
-  DataSetCollection(Set<Metric> metrics, boolean withPayload) {
+  DataSetCollection(Set<Metric> metrics) {
     this.metrics = metrics;
-    this.withPayload = withPayload;
   }
 
   Set<Metric> metrics() {
@@ -25,7 +23,7 @@ enum DataSetCollection {
   }
 
   boolean withPayload() {
-    return withPayload;
+    return this == COSINE;
   }
 
   /** Returns the collection's name on the server, which differs per protocol. */

@@ -9,7 +9,6 @@ import static io.qdrant.client.ConditionFactory.range;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.qdrant.client.grpc.Common;
 import io.sampo.harness.Json;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -65,9 +64,7 @@ public final class Filters {
     var key = condition.path("key").textValue();
     var match = condition.path("match");
     if (match.has("any")) {
-      var words = new ArrayList<String>();
-      match.get("any").forEach(word -> words.add(word.textValue()));
-      return matchKeywords(key, words);
+      return matchKeywords(key, match.get("any").valueStream().map(JsonNode::textValue).toList());
     }
     if (match.path("value").isTextual()) {
       return matchKeyword(key, match.get("value").textValue());

@@ -1,20 +1,16 @@
 package io.sampo.truth;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Waits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 
 /** Loads a data set over one protocol and compares the query results with the ground truth. */
 final class GroundTruthCheck {
-  private static final int THREADS = 2;
+  private static final List<Integer> TASKS = List.of(0, 1);
   private static final int SAMPLE = 1000;
   private static final int SAMPLE_BATCH = 100;
 
@@ -37,34 +33,32 @@ final class GroundTruthCheck {
   /** Creates and fills the collections. */
   void load(ProtocolClient door) {
     for (var place : DataSetCollection.values()) {
-      door.create(place.name(door), place.metrics(), data.vectors().columns());
+      door.create(place, data.vectors().columns());
     }
-    inParallel(task -> {
-      for (var from = task * batch; from < data.size(); from += THREADS * batch) {
-        for (var place : DataSetCollection.values()) {
-          door.store(
-              place.name(door),
-              place.metrics(),
-              data,
-              from,
-              Math.min(from + batch, data.size()),
-              place.withPayload());
-        }
-      }
-    });
+    Waits.inParallel(
+        TASKS,
+        task -> {
+          for (var from = task * batch; from < data.size(); from += TASKS.size() * batch) {
+            for (var place : DataSetCollection.values()) {
+              door.store(place, data, from, Math.min(from + batch, data.size()));
+            }
+          }
+        });
   }
 
   /** Runs all queries and returns one result per query group. */
   List<Line> ask(ProtocolClient door) {
     var lines = new TreeMap<String, Line>();
-    inParallel(task -> {
-      for (var i = task; i < requests.size(); i += THREADS) {
-        var line = ask(door, requests.get(i));
-        synchronized (lines) {
-          lines.merge(line.group(), line, GroundTruthCheck::together);
-        }
-      }
-    });
+    Waits.inParallel(
+        TASKS,
+        task -> {
+          for (int i = task; i < requests.size(); i += TASKS.size()) {
+            var line = ask(door, requests.get(i));
+            synchronized (lines) {
+              lines.merge(line.group(), line, GroundTruthCheck::together);
+            }
+          }
+        });
     var all = new ArrayList<>(lines.values());
     all.add(counts(door));
     all.add(sample(door));
@@ -78,11 +72,7 @@ final class GroundTruthCheck {
   }
 
   private Line ask(ProtocolClient door, GroundTruthQuery request) {
-    var hits =
-        door.search(
-            DataSetCollection.of(request.metric()).name(door),
-            DataSetCollection.vectorName(request.metric()),
-            request);
+    var hits = door.search(request);
     var wrong = new ArrayList<String>();
     var worst = 0.0;
     if (hits.size() != request.scores().length) {
@@ -120,18 +110,15 @@ final class GroundTruthCheck {
     var matching = new TreeMap<String, Long>();
     for (var id = 0; id < data.size(); id++) {
       var payload = data.payload(id);
-      for (Map.Entry<String, JsonNode> named : data.filters().entrySet()) {
+      for (var named : data.filters().entrySet()) {
         matching.merge(
             named.getKey(), Filters.matches(named.getValue(), payload) ? 1L : 0L, Long::sum);
       }
     }
+    var collection = DataSetCollection.COSINE.name(door);
     for (var named : matching.entrySet()) {
       var filter = Optional.ofNullable(data.filters().get(named.getKey()));
-      compare(
-          named.getKey(),
-          named.getValue(),
-          door.count(DataSetCollection.COSINE.name(door), filter),
-          wrong);
+      compare(named.getKey(), named.getValue(), door.count(collection, filter), wrong);
     }
     return new Line("(counts)", matching.size() + DataSetCollection.values().length, 0, wrong);
   }
@@ -154,7 +141,7 @@ final class GroundTruthCheck {
         wrong.add("%d of %d points".formatted(kept.size(), asked.size()));
       }
       for (var point : kept) {
-        if (!point.payload().equals(data.payload(point.id()))) {
+        if (!point.payload().equals(GrpcProtocolClient.fromJson(data.payload(point.id())))) {
           wrong.add("payload of %d: %s".formatted(point.id(), point.payload()));
         }
         var likeness = Metric.COSINE.score(point.vector(), data.vectors().row(point.id()));
@@ -164,12 +151,5 @@ final class GroundTruthCheck {
       }
     }
     return new Line("(points)", picked.size(), 0, wrong);
-  }
-
-  private static void inParallel(IntConsumer task) {
-    IntStream.range(0, THREADS)
-        .mapToObj(number -> Waits.run(() -> task.accept(number)))
-        .toList()
-        .forEach(Waits::join);
   }
 }

@@ -1,7 +1,6 @@
 package io.sampo.truth;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,11 +61,9 @@ public final class GroundTruthQueries {
   }
 
   /** Returns a filter for points with the same {@code lexname} as this point. */
-  private ObjectNode lexname(int point) {
-    var filter = Json.object();
-    var condition = filter.putArray("must").addObject().put("key", "lexname");
-    condition.putObject("match").set("value", data.payload(point).get("lexname"));
-    return filter;
+  private JsonNode lexname(int point) {
+    var match = Json.object("value", data.payload(point).get("lexname"));
+    return Json.object("must", List.of(Json.object("key", "lexname", "match", match)));
   }
 
   private static double[] numbers(JsonNode scores) {
@@ -87,13 +84,8 @@ public final class GroundTruthQueries {
         requests.add(computed(name, metric, vector, Optional.empty(), payloads));
       }
       for (var named : data.filters().entrySet()) {
-        requests.add(
-            computed(
-                "cosine." + named.getKey(),
-                Metric.COSINE,
-                vector,
-                Optional.of(named.getValue()),
-                payloads));
+        var filter = Optional.of(named.getValue());
+        requests.add(computed("cosine." + named.getKey(), Metric.COSINE, vector, filter, payloads));
       }
     }
     requests.sort(Comparator.comparing(GroundTruthQuery::group));

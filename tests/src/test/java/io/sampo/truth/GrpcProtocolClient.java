@@ -17,20 +17,17 @@ import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Collections.Distance;
 import io.qdrant.client.grpc.Collections.VectorParams;
 import io.qdrant.client.grpc.JsonWithInt.Value;
+import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.QueryPoints;
 import io.qdrant.client.grpc.Points.SearchParams;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.qdrant.client.grpc.Points.Vector;
-import io.sampo.harness.Json;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The gRPC implementation, built on the official Java client. */
 public final class GrpcProtocolClient implements ProtocolClient {
@@ -48,7 +45,9 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public void create(String collection, Set<Metric> metrics, int dimension) {
+  public void create(DataSetCollection place, int dimension) {
+    var collection = place.name(this);
+    var metrics = place.metrics();
     if (metrics.size() == 1) {
       done(client.createCollectionAsync(collection, params(metrics.iterator().next(), dimension)));
     } else {
@@ -66,9 +65,9 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public void store(
-      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload) {
-    var upsert = UpsertPoints.newBuilder().setCollectionName(collection).setWait(true);
+  public void store(DataSetCollection place, DataSet data, int from, int to) {
+    var metrics = place.metrics();
+    var upsert = UpsertPoints.newBuilder().setCollectionName(place.name(this)).setWait(true);
     for (var id = from; id < to; id++) {
       var point = PointStruct.newBuilder().setId(id(id));
       var row = Floats.asList(data.vectors().row(id));
@@ -79,10 +78,8 @@ public final class GrpcProtocolClient implements ProtocolClient {
         metrics.forEach(metric -> named.put(nameOf(metric), vector(row)));
         point.setVectors(namedVectors(named));
       }
-      if (withPayload) {
-        data.payload(id)
-            .properties()
-            .forEach(member -> point.putPayload(member.getKey(), fromJson(member.getValue())));
+      if (place.withPayload()) {
+        point.putAllPayload(fromJson(data.payload(id)).getStructValue().getFieldsMap());
       }
       upsert.addPoints(point);
     }
@@ -90,15 +87,14 @@ public final class GrpcProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public List<Hit> search(
-      String collection, Optional<String> vectorName, GroundTruthQuery request) {
+  public List<Hit> search(GroundTruthQuery request) {
     var query =
         QueryPoints.newBuilder()
-            .setCollectionName(collection)
+            .setCollectionName(DataSetCollection.of(request.metric()).name(this))
             .setQuery(nearest(Floats.asList(request.vector())))
             .setLimit(GroundTruthQuery.LIMIT)
             .setParams(SearchParams.newBuilder().setExact(true));
-    vectorName.ifPresent(query::setUsing);
+    DataSetCollection.vectorName(request.metric()).ifPresent(query::setUsing);
     request.filter().ifPresent(filter -> query.setFilter(Filters.toGrpc(filter)));
     return done(client.queryAsync(query.build(), LIMIT)).stream()
         .map(hit -> new Hit((int) hit.getId().getNum(), hit.getScore()))
@@ -122,15 +118,12 @@ public final class GrpcProtocolClient implements ProtocolClient {
                 /* withPayload= */ true,
                 /* withVectors= */ true,
                 null));
-    var kept = new ArrayList<RetrievedPoint>();
-    for (var point : points) {
-      kept.add(
-          new RetrievedPoint(
-              (int) point.getId().getNum(),
-              toJson(point.getPayloadMap()),
-              Floats.toArray(point.getVectors().getVector().getDense().getDataList())));
-    }
-    return kept;
+    return points.stream().map(GrpcProtocolClient::retrieved).toList();
+  }
+
+  private static RetrievedPoint retrieved(Points.RetrievedPoint point) {
+    var vector = Floats.toArray(point.getVectors().getVector().getDense().getDataList());
+    return new RetrievedPoint((int) point.getId().getNum(), value(point.getPayloadMap()), vector);
   }
 
   /** Converts JSON to a gRPC payload value. */
@@ -139,46 +132,14 @@ public final class GrpcProtocolClient implements ProtocolClient {
       case STRING -> value(json.textValue());
       case BOOLEAN -> value(json.booleanValue());
       case NUMBER -> json.isIntegralNumber() ? value(json.longValue()) : value(json.doubleValue());
-      case ARRAY -> {
-        var elements = new ArrayList<Value>();
-        json.forEach(element -> elements.add(fromJson(element)));
-        yield list(elements);
-      }
+      case ARRAY -> list(json.valueStream().map(GrpcProtocolClient::fromJson).toList());
       case OBJECT -> {
         var members = new HashMap<String, Value>();
-        json.properties()
-            .forEach(member -> members.put(member.getKey(), fromJson(member.getValue())));
+        json.forEachEntry((name, member) -> members.put(name, fromJson(member)));
         yield value(members);
       }
       case NULL -> nullValue();
       case BINARY, MISSING, POJO -> throw new IllegalArgumentException("not JSON: " + json);
-    };
-  }
-
-  private static JsonNode toJson(Map<String, Value> members) {
-    var object = Json.object();
-    members.forEach((name, member) -> object.set(name, toJson(member)));
-    return object;
-  }
-
-  private static JsonNode toJson(Value value) {
-    var nodes = Json.MAPPER.getNodeFactory();
-    return switch (value.getKindCase()) {
-      case STRING_VALUE -> nodes.textNode(value.getStringValue());
-      case BOOL_VALUE -> nodes.booleanNode(value.getBoolValue());
-      // Use the smallest integer type that fits, as the JSON parser does.
-      case INTEGER_VALUE ->
-          value.getIntegerValue() == (int) value.getIntegerValue()
-              ? nodes.numberNode((int) value.getIntegerValue())
-              : nodes.numberNode(value.getIntegerValue());
-      case DOUBLE_VALUE -> nodes.numberNode(value.getDoubleValue());
-      case LIST_VALUE -> {
-        var array = nodes.arrayNode();
-        value.getListValue().getValuesList().forEach(element -> array.add(toJson(element)));
-        yield array;
-      }
-      case STRUCT_VALUE -> toJson(value.getStructValue().getFieldsMap());
-      case NULL_VALUE, KIND_NOT_SET -> nodes.nullNode();
     };
   }
 

@@ -1,5 +1,7 @@
 package io.sampo.truth;
 
+import java.util.function.DoubleBinaryOperator;
+
 /** Distance metrics, with naive double-precision reference implementations. */
 public enum Metric {
   COSINE("Cosine", true, 1e-6),
@@ -42,28 +44,19 @@ public enum Metric {
         var length = Math.sqrt(dot(one, one) * dot(other, other));
         yield length == 0 ? 0 : dot(one, other) / length;
       }
-      case EUCLID -> {
-        var sum = 0.0;
-        for (var i = 0; i < one.length; i++) {
-          var difference = (double) one[i] - other[i];
-          sum += difference * difference;
-        }
-        yield Math.sqrt(sum);
-      }
-      case MANHATTAN -> {
-        var sum = 0.0;
-        for (var i = 0; i < one.length; i++) {
-          sum += Math.abs((double) one[i] - other[i]);
-        }
-        yield sum;
-      }
+      case EUCLID -> Math.sqrt(sum(one, other, (a, b) -> (a - b) * (a - b)));
+      case MANHATTAN -> sum(one, other, (a, b) -> Math.abs(a - b));
     };
   }
 
   private static double dot(float[] one, float[] other) {
+    return sum(one, other, (a, b) -> a * b);
+  }
+
+  private static double sum(float[] one, float[] other, DoubleBinaryOperator term) {
     var sum = 0.0;
     for (var i = 0; i < one.length; i++) {
-      sum += (double) one[i] * other[i];
+      sum += term.applyAsDouble(one[i], other[i]);
     }
     return sum;
   }

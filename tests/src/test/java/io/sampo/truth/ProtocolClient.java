@@ -1,9 +1,9 @@
 package io.sampo.truth;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.qdrant.client.grpc.JsonWithInt.Value;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A minimal REST or gRPC client for the ground-truth check. Thread-safe. Cosine vectors are
@@ -13,25 +13,20 @@ public interface ProtocolClient extends AutoCloseable {
   /** A search hit: point id and score. */
   record Hit(int id, double score) {}
 
-  /** A point as retrieved from the server. */
-  record RetrievedPoint(int id, JsonNode payload, float[] vector) {}
+  /** A point as retrieved from the server. Its payload has the form of gRPC in both protocols. */
+  record RetrievedPoint(int id, Value payload, float[] vector) {}
 
   /** Returns the protocol's name for the report. */
   String name();
 
   /** Creates a collection with one vector per metric. A single vector is unnamed. */
-  void create(String collection, Set<Metric> metrics, int dimension);
+  void create(DataSetCollection place, int dimension);
 
-  /**
-   * Upserts points and waits until they are searchable.
-   *
-   * @param withPayload whether to include payloads
-   */
-  void store(
-      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload);
+  /** Upserts points and waits until they are searchable. */
+  void store(DataSetCollection place, DataSet data, int from, int to);
 
   /** Runs an exact search. */
-  List<Hit> search(String collection, Optional<String> vectorName, GroundTruthQuery request);
+  List<Hit> search(GroundTruthQuery request);
 
   /** Counts the points that match the filter, or all points if there is none. */
   long count(String collection, Optional<JsonNode> filter);

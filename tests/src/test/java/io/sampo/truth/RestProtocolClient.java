@@ -26,10 +26,12 @@ public final class RestProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public void create(String collection, Set<Metric> metrics, int dimension) {
+  public void create(DataSetCollection place, int dimension) {
     var vectors =
-        perMetric(metrics, metric -> Json.object("size", dimension, "distance", metric.wireName()));
-    ask("PUT", collection, Json.object("vectors", vectors));
+        perMetric(
+            place.metrics(),
+            metric -> Json.object("size", dimension, "distance", metric.wireName()));
+    ask("PUT", place.name(this), Json.object("vectors", vectors));
   }
 
   /** Returns the value of the only metric, or an object with that of each. */
@@ -41,24 +43,23 @@ public final class RestProtocolClient implements ProtocolClient {
   }
 
   @Override
-  public void store(
-      String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload) {
+  public void store(DataSetCollection place, DataSet data, int from, int to) {
     var points = new ArrayList<JsonNode>();
     for (var id = from; id < to; id++) {
       var row = Json.of(data.vectors().row(id));
-      var point = Json.object("id", id, "vector", perMetric(metrics, _ -> row));
-      points.add(withPayload ? point.set("payload", data.payload(id)) : point);
+      var point = Json.object("id", id, "vector", perMetric(place.metrics(), _ -> row));
+      points.add(place.withPayload() ? point.set("payload", data.payload(id)) : point);
     }
-    ask("PUT", collection + "/points?wait=true", Json.object("points", points));
+    ask("PUT", place.name(this) + "/points?wait=true", Json.object("points", points));
   }
 
   @Override
-  public List<Hit> search(
-      String collection, Optional<String> vectorName, GroundTruthQuery request) {
+  public List<Hit> search(GroundTruthQuery request) {
     var body = Json.object("query", request.vector(), "limit", GroundTruthQuery.LIMIT);
-    vectorName.ifPresent(name -> body.put("using", name));
+    DataSetCollection.vectorName(request.metric()).ifPresent(name -> body.put("using", name));
     request.filter().ifPresent(filter -> body.set("filter", filter));
     body.putObject("params").put("exact", true);
+    var collection = DataSetCollection.of(request.metric()).name(this);
     var hits = ask("POST", collection + "/points/query", body).get("points");
     return hits.valueStream()
         .map(hit -> new Hit(hit.get("id").intValue(), hit.get("score").doubleValue()))
@@ -78,7 +79,8 @@ public final class RestProtocolClient implements ProtocolClient {
     var kept = new ArrayList<RetrievedPoint>();
     for (var point : ask("POST", collection + "/points", body)) {
       var vector = Json.MAPPER.convertValue(point.get("vector"), float[].class);
-      kept.add(new RetrievedPoint(point.get("id").intValue(), point.get("payload"), vector));
+      var payload = GrpcProtocolClient.fromJson(point.get("payload"));
+      kept.add(new RetrievedPoint(point.get("id").intValue(), payload, vector));
     }
     return kept;
   }

@@ -1,6 +1,5 @@
 package io.sampo.fault.operator;
 
-import io.sampo.harness.Patience;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +28,7 @@ final class AddressSteps {
       // This makes the machine connect to every name.
       machine.get("/cluster/telemetry?timeout=2");
     }
-    scene.journal().note("correct the names");
+    scene.deployment().note("correct the names");
     deployment.publishNames();
     scene.start(other);
     scene.check();
@@ -74,8 +73,7 @@ final class AddressSteps {
   /** Follows the advice that a peer logs while it cannot register its new URI. */
   private static void giveAllOneBootstrap(Scene scene) {
     var deployment = scene.deployment();
-    Patience.LONG.require(
-        Breach.STUCK,
+    Breach.STUCK.unlessEventually(
         "no peer says how the moved peers find each other",
         () ->
             deployment.machines().stream()

@@ -1,6 +1,11 @@
 package io.sampo.fault.operator;
 
+import com.google.errorprone.annotations.FormatMethod;
+import io.sampo.harness.Patience;
 import io.sampo.harness.Violation;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The promises that an operator round checks. Breaking one is a {@link Violation}, which ends it.
@@ -27,5 +32,21 @@ enum Breach {
   /** A volume keeps payloads that were deleted. */
   NOT_ERASED,
   /** A procedure does not end, or following the advice does not make the cluster healthy. */
-  STUCK
+  STUCK;
+
+  /** Fails unless a condition holds now. */
+  @FormatMethod
+  void unless(boolean holds, String format, Object... details) {
+    Violation.require(holds, this, format, details);
+  }
+
+  /** Fails unless a condition comes to hold while an operator would wait. */
+  void unlessEventually(String otherwise, BooleanSupplier condition) {
+    Patience.LONG.require(this, otherwise, condition);
+  }
+
+  /** Fails with a complaint that lasts for longer than an operator would wait. */
+  void ifLasting(Supplier<Optional<String>> complaint) {
+    Patience.LONG.requireNo(this, complaint);
+  }
 }

@@ -1,6 +1,6 @@
 package io.sampo.fault.operator;
 
-import io.sampo.harness.Violation;
+import io.sampo.harness.Json;
 import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.Set;
@@ -22,16 +22,12 @@ record Calm(Duration length) implements RoundStep {
   private static final String SPARE = "/collections/spare?timeout=50";
 
   @Override
-  public int minPeers() {
-    return Injection.PEERS;
-  }
-
-  @Override
   public Set<Equipment> needs() {
     return Set.of(Equipment.SLOW_SYNC, Equipment.DEFAULT_TIMEOUTS);
   }
 
-  void run(Scene scene) {
+  @Override
+  public void run(Scene scene) {
     requireSlowSyncs(scene);
     long from = System.nanoTime();
     for (int phase = 0; System.nanoTime() - from < length.toNanos(); phase++) {
@@ -60,31 +56,27 @@ record Calm(Duration length) implements RoundStep {
 
   /** Fails unless the delay is in effect, since the step would then prove nothing. */
   private static void requireSlowSyncs(Scene scene) {
-    scene.clients().setWriting(true);
-    scene
-        .clients()
-        .update(_ -> {
-          long from = System.nanoTime();
-          scene.clients().write(scene.anyMachine(), Target.REPLICATED);
-          if (System.nanoTime() - from < SYNC_DELAY.toNanos()) {
-            throw new IllegalStateException("a write took less than one delayed sync");
-          }
-        });
+    var clients = scene.clients();
+    clients.setWriting(true);
+    clients.update(_ -> {
+      long from = System.nanoTime();
+      clients.write(scene.anyMachine(), Target.REPLICATED);
+      if (System.nanoTime() - from < SYNC_DELAY.toNanos()) {
+        throw new IllegalStateException("a write took less than one delayed sync");
+      }
+    });
   }
 
   private static void requireHealthy(Machine machine) {
     var readiness = machine.peer.get("/readyz");
-    Violation.require(readiness.isOk(), Breach.CASCADE, "%s is unready: %s", machine, readiness);
+    Breach.CASCADE.unless(readiness.isOk(), "%s is unready: %s", machine, readiness);
     var findings = Findings.ofIssues(machine);
-    if (!findings.peersWith(PeerFault.DISK_HUNG.cause).isEmpty()) {
-      throw new Violation(Breach.CASCADE, machine + " reports " + findings);
-    }
+    var stalled = findings.peersWith(PeerFault.DISK_HUNG.cause);
+    Breach.CASCADE.unless(stalled.isEmpty(), "%s reports %s", machine, findings);
     // The events keep a replica that was Dead only between two polls.
-    for (var event : machine.get("/cluster/events").ifOk().stream().toList()) {
-      for (var message : event.findValuesAsText("message")) {
-        Violation.require(
-            !message.contains("Dead"), Breach.CASCADE, "%s reports: %s", machine, message);
-      }
+    var events = machine.get("/cluster/events").ifOk().orElse(Json.object());
+    for (var message : events.findValuesAsText("message")) {
+      Breach.CASCADE.unless(!message.contains("Dead"), "%s reports: %s", machine, message);
     }
   }
 

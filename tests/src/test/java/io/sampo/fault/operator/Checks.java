@@ -2,7 +2,9 @@ package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import io.sampo.harness.Patience;
+import io.sampo.harness.Waits;
 import io.sampo.peers.ClusterView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,25 +40,22 @@ final class Checks {
       clients.write(machine, own.pick(List.of(Target.values())));
       clients.readable(machine);
     }
-    Patience.LONG.requireNo(
-        Breach.FALSE_STATUS,
-        () -> {
-          clients.requireNoViolation();
-          var serving = deployment.serving();
-          return serving.isEmpty() ? Optional.empty() : untruthOf(own.pick(serving));
-        });
+    Breach.FALSE_STATUS.ifLasting(() -> {
+      clients.requireNoViolation();
+      var serving = deployment.serving();
+      return serving.isEmpty() ? Optional.empty() : untruthOf(own.pick(serving));
+    });
   }
 
   /** Requires that every peer has all points and metadata, and that both can be changed. */
   void afterRecovery() {
-    Patience.LONG.require(Breach.STUCK, "the metadata cannot be changed", this::mark);
+    Breach.STUCK.unlessEventually("the metadata cannot be changed", this::mark);
     requireOneCluster();
     requireSameMetadata();
     clients.setWriting(false);
     for (var machine : deployment.machines()) {
       for (var target : Target.values()) {
-        Patience.LONG.require(
-            Breach.LOST,
+        Breach.LOST.unlessEventually(
             "%s does not return all points of %s".formatted(machine, target),
             () -> clients.isComplete(machine, target));
       }
@@ -65,18 +64,15 @@ final class Checks {
     clients.setWriting(true);
     for (var target : Target.values()) {
       var through = deployment.machines().get(attempts++ % deployment.size());
-      Patience.LONG.require(
-          Breach.STUCK,
-          "%s cannot write to %s".formatted(through, target),
-          () -> clients.write(through, target));
+      Breach.STUCK.unlessEventually(
+          "%s cannot write to %s".formatted(through, target), () -> clients.write(through, target));
     }
     clients.requireNoViolation();
   }
 
   /** Changes the metadata, and requires that every peer gets the change or becomes unready. */
   void requireCurrentMetadata(Machine through) {
-    Patience.LONG.require(
-        Breach.UNAVAILABLE, "the metadata cannot be changed", () -> mark(through));
+    Breach.UNAVAILABLE.unlessEventually("the metadata cannot be changed", () -> mark(through));
     requireOneCluster();
   }
 
@@ -89,21 +85,19 @@ final class Checks {
 
   private Set<String> missingMarks(Machine machine) {
     var missing = new HashSet<>(marks);
-    machine
-        .get(Metadata.KEYS)
-        .ifOk()
-        .ifPresent(keys -> keys.forEach(key -> missing.remove(key.asText())));
+    var keys = machine.get(Metadata.KEYS).ifOk().orElse(Json.object());
+    keys.forEach(key -> missing.remove(key.asText()));
     return missing;
   }
 
   /** Requires that all peers come to show the same metadata. Every collection must be available. */
   void requireSameMetadata() {
-    Patience.LONG.requireNo(Breach.SPLIT, () -> Metadata.differenceAmong(deployment.machines()));
+    Breach.SPLIT.ifLasting(() -> Metadata.differenceAmong(deployment.machines()));
   }
 
   /** Requires that a text of deleted payloads leaves every file of every volume. */
   void requireErased(String text) {
-    Patience.LONG.requireNo(Breach.NOT_ERASED, () -> tracesOf(text).or(() -> tracesOf(text)));
+    Breach.NOT_ERASED.ifLasting(() -> tracesOf(text).or(() -> tracesOf(text)));
   }
 
   /** One search can miss a file that is renamed meanwhile, so the caller makes two. */
@@ -124,14 +118,9 @@ final class Checks {
     return Set.copyOf(marks);
   }
 
-  /** Exempts the metadata since {@link #marks}, after most voters were rolled back. */
+  /** Exempts all other metadata, after a rollback or a flag that is documented to discard it. */
   void forfeitMetadataExcept(Set<String> earlier) {
     marks.retainAll(earlier);
-  }
-
-  /** Exempts the metadata so far, for a flag that is documented to discard it. */
-  void forfeitMetadata() {
-    marks.clear();
   }
 
   /** Adds a metadata key through any peer with a leader, and returns whether one did. */
@@ -147,28 +136,26 @@ final class Checks {
   }
 
   private void requireOneCluster() {
-    Patience.LONG.requireNo(
-        Breach.SPLIT,
-        () -> {
-          clients.requireNoViolation();
-          var byId = new HashMap<Long, Machine>();
-          for (var machine : deployment.serving()) {
-            var view = machine.view();
-            if (view.isEmpty()) {
-              return Optional.of(machine + " is ready, but in no cluster");
-            }
-            var twin = byId.put(view.get().peerId(), machine);
-            if (twin != null) {
-              return Optional.of("%s and %s are ready with one peer id".formatted(twin, machine));
-            }
-            var missing = missingMarks(machine);
-            if (!missing.isEmpty()) {
-              return Optional.of(
-                  "%s is ready without the acknowledged metadata %s".formatted(machine, missing));
-            }
-          }
-          return Optional.empty();
-        });
+    Breach.SPLIT.ifLasting(() -> {
+      clients.requireNoViolation();
+      var byId = new HashMap<Long, Machine>();
+      for (var machine : deployment.serving()) {
+        var view = machine.view();
+        if (view.isEmpty()) {
+          return Optional.of(machine + " is ready, but in no cluster");
+        }
+        var twin = byId.put(view.get().peerId(), machine);
+        if (twin != null) {
+          return Optional.of("%s and %s are ready with one peer id".formatted(twin, machine));
+        }
+        var missing = missingMarks(machine);
+        if (!missing.isEmpty()) {
+          return Optional.of(
+              "%s is ready without the acknowledged metadata %s".formatted(machine, missing));
+        }
+      }
+      return Optional.empty();
+    });
   }
 
   private Optional<String> untruthOf(Machine asked) {
@@ -191,9 +178,8 @@ final class Checks {
         untruths.add(name + " is called unavailable, but can be read");
       }
     }
-    return untruths.isEmpty()
-        ? Optional.empty()
-        : Optional.of("on %s, %s: %s".formatted(asked, untruths, report.path("problems")));
+    return Waits.unless(
+        untruths.isEmpty(), "on %s, %s: %s".formatted(asked, untruths, report.path("problems")));
   }
 
   private List<String> untruthsAboutPeers(JsonNode report) {

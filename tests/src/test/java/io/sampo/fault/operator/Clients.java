@@ -2,7 +2,6 @@ package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
-import io.sampo.harness.Violation;
 import io.sampo.harness.Workers;
 import java.time.Duration;
 import java.util.BitSet;
@@ -121,17 +120,21 @@ final class Clients implements AutoCloseable {
     return alone(() -> {
       var required = cutOff.contains(through) ? ledger.settled(target) : ledger.required(target);
       var count = ask(through, target, "count", "'exact': true");
-      if (count.isPresent() && count.get().path("count").asInt() < required.cardinality()) {
-        throw new Violation(
-            Breach.LOST,
-            "%s counts %s in %s, of %d acknowledged points"
-                .formatted(through, count.get().path("count"), target, required.cardinality()));
+      if (count.isEmpty()) {
+        return false;
       }
-      var missing = count.flatMap(_ -> missing(through, target, required));
-      if (missing.isPresent() && !missing.get().isEmpty()) {
-        throw new Violation(
-            Breach.LOST, "%s lacks the points %s of %s".formatted(through, missing.get(), target));
-      }
+      int counted = count.get().path("count").asInt();
+      int least = required.cardinality();
+      Breach.LOST.unless(
+          counted >= least,
+          "%s counts %d in %s, of %d acknowledged",
+          through,
+          counted,
+          target,
+          least);
+      var missing = missing(through, target, required);
+      missing.ifPresent(
+          ids -> Breach.LOST.unless(ids.isEmpty(), "%s lacks %s of %s", through, ids, target));
       return missing.isPresent();
     });
   }

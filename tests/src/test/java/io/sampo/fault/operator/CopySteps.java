@@ -1,19 +1,25 @@
 package io.sampo.fault.operator;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
 import io.sampo.harness.Layout;
-import io.sampo.harness.Patience;
-import io.sampo.harness.Violation;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
-/** The steps about where copies are kept. Each works on a collection of its own, and deletes it. */
+/**
+ * The steps about where copies are kept, also when a peer with special duties returns with an empty
+ * volume. Each works on a collection of its own, and deletes it.
+ */
 final class CopySteps {
   static final String NAME = "copies";
   static final String PATH = "/collections/" + NAME;
   private static final String KEY = "'shard_key': 'site'";
   private static final int POINTS = 60;
+  private static final int SHARDS = 4;
 
   private CopySteps() {}
 
@@ -31,7 +37,8 @@ final class CopySteps {
     var listener = addListener(scene);
     long id = listener.id().orElseThrow();
     if (isExisting) {
-      replicateTo(scene, id);
+      var source = deployment.layout(NAME).replicas().getFirst();
+      deployment.send(Layout.command(NAME, "replicate_shard", source.to(id)));
     } else {
       createWithKey(scene, "'shards_number': 1");
     }
@@ -53,15 +60,14 @@ final class CopySteps {
     MemberSteps.drain(scene, listener);
   }
 
-  static Machine addListener(Scene scene) {
+  private static Machine addListener(Scene scene) {
     var deployment = scene.deployment();
     var normal = scene.anyMachine();
     var listener = deployment.add();
     listener.peer.set("storage.node_type", "Listener");
     listener.bootstrapFrom(normal);
     scene.start(listener);
-    Patience.LONG.require(
-        Breach.STUCK,
+    Breach.STUCK.unlessEventually(
         listener + " does not become a listener",
         () ->
             listener.serves()
@@ -74,13 +80,7 @@ final class CopySteps {
     return listener;
   }
 
-  private static void replicateTo(Scene scene, long peer) {
-    var deployment = scene.deployment();
-    var source = deployment.layout(NAME).replicas().getFirst();
-    deployment.send(Layout.command(NAME, "replicate_shard", source.to(peer)));
-  }
-
-  static void awaitListenerReplicas(Scene scene, long peer, int shards) {
+  private static void awaitListenerReplicas(Scene scene, long peer, int shards) {
     awaitLayout(
         scene,
         Breach.LOST,
@@ -100,11 +100,10 @@ final class CopySteps {
     reshard(scene, 5);
     var plan = deployment.read("/cluster/plan");
     var layout = deployment.layout(NAME);
-    if (plan.findValuesAsText("collection").contains(NAME)
-        || layout.replicas().stream().anyMatch(replica -> replica.peer() != id)) {
-      throw new Violation(
-          Breach.MISPLACED, "the key was placed on %d: %s, %s".formatted(id, layout, plan));
-    }
+    boolean stays =
+        layout.on(id).equals(layout.replicas())
+            && !plan.findValuesAsText("collection").contains(NAME);
+    Breach.MISPLACED.unless(stays, "the key was placed on %d: %s, %s", id, layout, plan);
     requireAllPoints(scene);
     deployment.delete(PATH);
   }
@@ -134,8 +133,7 @@ final class CopySteps {
   private static void reshard(Scene scene, int shards) {
     var start = "{'start_resharding': {%s, 'shard_number': %d}}".formatted(KEY, shards);
     Predicate<Layout> hasStarted = layout -> layout.isChanging() || layout.shards() == shards;
-    Patience.LONG.require(
-        Breach.STUCK,
+    Breach.STUCK.unlessEventually(
         "the resharding does not start",
         () ->
             scene.deployment().serving().stream()
@@ -149,7 +147,7 @@ final class CopySteps {
         layout -> !layout.isChanging() && layout.shards() == shards);
   }
 
-  static List<URI> takeSnapshots(Scene scene, List<Machine> sources) {
+  private static List<URI> takeSnapshots(Scene scene, List<Machine> sources) {
     var deployment = scene.deployment();
     return sources.stream()
         .map(source ->
@@ -159,7 +157,7 @@ final class CopySteps {
   }
 
   /** Restores the snapshots into a new collection, and then again over later points. */
-  static void restore(Scene scene, List<URI> locations) {
+  private static void restore(Scene scene, List<URI> locations) {
     var deployment = scene.deployment();
     deployment.delete(PATH);
     for (int pass = 0; pass < 2; pass++) {
@@ -167,29 +165,96 @@ final class CopySteps {
         fill(scene, POINTS);
       }
       for (var location : scene.dice().shuffled(locations)) {
-        deployment
-            .through(scene.anyMachine())
-            .call(
-                "PUT",
-                PATH + "/snapshots/recover",
-                "{'location': '%s', 'priority': 'snapshot'}".formatted(location));
+        var body = "{'location': '%s', 'priority': 'snapshot'}".formatted(location);
+        deployment.through(scene.anyMachine()).put(PATH + "/snapshots/recover", body);
       }
       requireAllPoints(scene);
     }
   }
 
   static void requireAllPoints(Scene scene) {
-    var count = scene.deployment().call("POST", PATH + "/points/count", "{'exact': true}");
-    if (count.path("count").asInt() != POINTS) {
-      throw new Violation(Breach.LOST, "%s has %s instead of %d".formatted(NAME, count, POINTS));
-    }
+    int count = scene.deployment().count(PATH);
+    Breach.LOST.unless(count == POINTS, "%s has %d points instead of %d", NAME, count, POINTS);
   }
 
   static void awaitLayout(Scene scene, Breach kind, String otherwise, Predicate<Layout> condition) {
-    Patience.LONG.requireNo(
-        kind,
-        () ->
-            Deployment.first(scene.deployment().serving(), it -> it.layoutUnless(NAME, condition))
-                .map(layout -> otherwise + ": " + layout));
+    kind.ifLasting(() ->
+        Deployment.first(scene.deployment().serving(), it -> it.layoutUnless(NAME, condition))
+            .map(layout -> otherwise + ": " + layout));
+  }
+
+  /** Replaces one of the two peers on which a shard key is placed. */
+  static void replacePlacedPeer(Scene scene) {
+    var victim = scene.anyMachine();
+    long old = victim.id().orElseThrow();
+    long partner = scene.anyOther(victim).id().orElseThrow();
+    // A peer that has lost a shard's only replica must be removed, and then has no heir.
+    scene.evacuate(victim);
+    createWithKey(
+        scene,
+        "'shards_number': %d, 'replication_factor': 2, 'placement': [%d, %d]"
+            .formatted(SHARDS, partner, old));
+    fill(scene, 0);
+    scene.awaitRest(NAME);
+    long heir = replace(scene, victim);
+    var placed = List.of(partner, old, heir);
+    var history =
+        "the key was placed on %d and %d, which %d replaces".formatted(partner, old, heir);
+    awaitLayout(
+        scene,
+        Breach.STUCK,
+        "the key does not return to " + victim,
+        layout -> {
+          Breach.MISPLACED.unless(placed.containsAll(layout.peers()), "%s; %s", history, layout);
+          return layout.isSettled()
+              && layout.replicas().size() == 2 * SHARDS
+              && layout.peers().equals(Set.of(partner, heir));
+        });
+    Breach.MISPLACED.ifLasting(() -> wrongPlacement(scene, Set.of(partner, heir)));
+    requireAllPoints(scene);
+    scene.check();
+    scene.deployment().delete(PATH);
+  }
+
+  private static Optional<String> wrongPlacement(Scene scene, Set<Long> expected) {
+    var keys = scene.deployment().read(PATH + "/shards");
+    var listed =
+        keys.findPath("placement").valueStream().map(JsonNode::asLong).collect(Collectors.toSet());
+    var issues = scene.deployment().read("/issues");
+    return listed.equals(expected) && !issues.toString().contains("MISPLACED_SHARD_KEY")
+        ? Optional.empty()
+        : Optional.of("the placement is not %s: %s, %s".formatted(expected, keys, issues));
+  }
+
+  /** Replaces a listener, and restores from the first snapshot that succeeds on the new one. */
+  static void replaceListener(Scene scene) {
+    var listener = addListener(scene);
+    createWithKey(scene, "'shards_number': " + SHARDS);
+    awaitListenerReplicas(scene, listener.id().orElseThrow(), SHARDS);
+    fill(scene, 0);
+    long heir = replace(scene, listener);
+    var snapshots = takeSnapshots(scene, List.of(listener));
+    awaitListenerReplicas(scene, heir, SHARDS);
+    restore(scene, snapshots);
+    scene.deployment().delete(PATH);
+    MemberSteps.drain(scene, listener);
+  }
+
+  /** Restarts a machine on an empty volume, and returns its peer id as soon as it has one. */
+  private static long replace(Scene scene, Machine machine) {
+    scene.stop(machine);
+    scene.deployment().note("wipe the volume of %s", machine);
+    machine.wipe();
+    machine.bootstrapFrom(scene.anyOther(machine));
+    scene.deployment().launch(machine);
+    Breach.STUCK.unlessEventually(
+        machine + " does not join",
+        () -> {
+          if (machine.hasExited()) {
+            Refusal.follow(scene, machine);
+          }
+          return machine.view().filter(view -> view.leader() != 0).isPresent();
+        });
+    return machine.id().orElseThrow();
   }
 }

@@ -1,5 +1,9 @@
 package io.sampo.fault.operator;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import com.google.errorprone.annotations.FormatMethod;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.harness.Layout;
 import io.sampo.harness.Patience;
@@ -12,8 +16,11 @@ import io.sampo.peers.Peer;
 import io.sampo.peers.PeerCertificates;
 import io.sampo.peers.SlowSync;
 import io.sampo.peers.SmallDisk;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,12 +29,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The machines of a round. Like containers, they share their port numbers, and each has a host name
  * and an address of its own, so that one can take another's place.
  */
 final class Deployment implements Rest, AutoCloseable {
+  static final String JOURNAL = "journal.log";
   static final Duration GRACE = Duration.ofSeconds(8);
   static final String API_KEY = "the-key-of-the-cluster";
 
@@ -41,7 +50,6 @@ final class Deployment implements Rest, AutoCloseable {
 
   private final RoundPlan plan;
   private final Path folder;
-  private final Journal journal;
   final LocalCluster cluster;
   private final HostsFile hosts;
   private final Optional<PeerCertificates> certificates;
@@ -52,10 +60,9 @@ final class Deployment implements Rest, AutoCloseable {
   private int names;
   private int addresses;
 
-  Deployment(RoundPlan plan, Path folder, Journal journal) {
+  Deployment(RoundPlan plan, Path folder) {
     this.plan = plan;
     this.folder = folder;
-    this.journal = journal;
     this.cluster =
         plan.needs(Equipment.LINKS)
             ? LocalCluster.cuttable(folder, 0)
@@ -68,6 +75,13 @@ final class Deployment implements Rest, AutoCloseable {
 
   private <T> Optional<T> ifNeeded(Equipment equipment, Supplier<T> factory) {
     return plan.needs(equipment) ? Optional.of(factory.get()) : Optional.empty();
+  }
+
+  /** Adds a line to the journal of what the operator did, with a time that matches the logs. */
+  @FormatMethod
+  void note(String format, Object... arguments) {
+    var line = Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + format.formatted(arguments);
+    Uncheck.run(() -> Files.writeString(folder.resolve(JOURNAL), line + "\n", CREATE, APPEND));
   }
 
   /** Adds a stopped machine with an empty volume, whose script has only {@code --uri}. */
@@ -145,17 +159,13 @@ final class Deployment implements Rest, AutoCloseable {
   }
 
   void launch(Machine machine) {
-    journal.note("start %s on %s: %s", machine, machine.peer.address(), machine.launch());
+    note("start %s on %s: %s", machine, machine.peer.address(), machine.launch());
   }
 
   /** Starts the machines, and waits until each is ready or has refused. */
   void start(List<Machine> some) {
     some.forEach(this::launch);
     some.forEach(this::awaitOutcome);
-  }
-
-  void start(Machine machine) {
-    start(List.of(machine));
   }
 
   /**
@@ -172,20 +182,19 @@ final class Deployment implements Rest, AutoCloseable {
 
   /** Waits until the machine responds or has exited. */
   void awaitListening(Machine machine) {
-    Patience.LONG.require(
-        Breach.STUCK,
+    Breach.STUCK.unlessEventually(
         machine + " neither listens nor exits",
         () -> !machine.isRunning() || machine.peer.get("/livez").isOk());
   }
 
   void stop(Machine machine, boolean gracefully) {
-    journal.note("%s %s", gracefully ? "stop" : "kill", machine);
+    note("%s %s", gracefully ? "stop" : "kill", machine);
     machine.stop(gracefully);
   }
 
   /** Gives up a machine and its volume for good. Its name no longer resolves. */
   void discard(Machine machine) {
-    journal.note("discard %s", machine);
+    note("discard %s", machine);
     machine.stop(false);
     machines.remove(machine);
     cluster.discard(machine.peer);
@@ -223,10 +232,10 @@ final class Deployment implements Rest, AutoCloseable {
         .findFirst();
   }
 
-  /** Creates a collection of two dimensions, with further members of the request. */
-  void create(String collection, String settings) {
-    var body = "{'vectors': {'size': 2, 'distance': 'Dot'}, %s}".formatted(settings);
-    put("/collections/" + collection + "?timeout=50", body);
+  /** Like {@link Rest#create}, with more time. */
+  @Override
+  public Response create(String collection, String... members) {
+    return send(Request.creation(collection, members).parameter("timeout", 50));
   }
 
   void drop(String collection) {
@@ -240,6 +249,10 @@ final class Deployment implements Rest, AutoCloseable {
 
   Layout layout(String collection) {
     return Layout.of(read(Layout.path(collection)));
+  }
+
+  Layout layout(Machine asked, String collection) {
+    return Layout.of(through(asked).read(Layout.path(collection)));
   }
 
   /** Repeats a request until it succeeds on a serving machine. */
@@ -256,26 +269,23 @@ final class Deployment implements Rest, AutoCloseable {
   private static Response insist(Supplier<List<Machine>> asked, Request request) {
     var successes = new ArrayList<Response>();
     var hasFailedOtherwise = new AtomicBoolean();
-    Patience.LONG.requireNo(
-        Breach.STUCK,
-        () -> {
-          var outcome = "no peer is ready";
-          for (var machine : asked.get()) {
-            var response = machine.send(request);
-            // An earlier attempt that got no result may have created the object all the same.
-            boolean exists = response.text().contains("already exists");
-            if (response.isOk()
-                || (exists && hasFailedOtherwise.get() && request.method().equals("PUT"))) {
-              successes.add(
-                  response.isOk() ? response : new Response(request, 200, "{\"result\":true}"));
-              return Optional.empty();
-            }
-            hasFailedOtherwise.compareAndSet(false, !exists);
-            outcome = response.toString();
-          }
-          return Optional.of(
-              "%s %s fails: %s".formatted(request.method(), request.target(), outcome));
-        });
+    Breach.STUCK.ifLasting(() -> {
+      var outcome = "no peer is ready";
+      for (var machine : asked.get()) {
+        var response = machine.send(request);
+        // An earlier attempt that got no result may have created the object all the same.
+        boolean exists = response.text().contains("already exists");
+        if (response.isOk()
+            || (exists && hasFailedOtherwise.get() && request.method().equals("PUT"))) {
+          successes.add(
+              response.isOk() ? response : new Response(request, 200, "{\"result\":true}"));
+          return Optional.empty();
+        }
+        hasFailedOtherwise.compareAndSet(false, !exists);
+        outcome = response.toString();
+      }
+      return Optional.of("%s %s fails: %s".formatted(request.method(), request.target(), outcome));
+    });
     return successes.getFirst();
   }
 

@@ -48,11 +48,8 @@ final class FlagSteps {
     var machine = scene.deployment().withId(layout.replicas().getFirst().peer()).orElseThrow();
     boolean ofNode = scene.dice().oneIn(2);
     var folder = scene.deployment().snapshots().resolve(ofNode ? "" : target.collection);
-    var name =
-        scene
-            .deployment()
-            .through(machine)
-            .call("POST", (ofNode ? "" : target.path()) + "/snapshots?wait=true", "");
+    var path = (ofNode ? "" : target.path()) + "/snapshots?wait=true";
+    var name = scene.deployment().through(machine).call("POST", path, "");
     var file = folder.resolve(name.path("name").asText()).toString();
     scene.stop(machine);
     if (ofNode) {

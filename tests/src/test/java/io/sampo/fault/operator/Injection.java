@@ -38,22 +38,17 @@ record Injection(PeerFault fault, Victim victim) implements RoundStep {
   }
 
   @Override
-  public int minPeers() {
-    return PEERS;
-  }
-
-  @Override
   public Set<Equipment> needs() {
     var needs = EnumSet.of(Equipment.SHORT_GRACE);
     needs.addAll(fault.needs);
     return needs;
   }
 
-  void run(Scene scene) {
+  @Override
+  public void run(Scene scene) {
     var sickness = new Sickness(scene, fault, victim.find(scene));
-    var checks = new SicknessChecks(scene, sickness);
-    checks.prepare();
-    sickness.during(victim == Victim.ALL ? checks::whileAllAreSick : checks::whileOneIsSick);
+    sickness.prepare();
+    sickness.during(victim == Victim.ALL ? sickness::whileAllAreSick : sickness::whileOneIsSick);
   }
 
   @Override

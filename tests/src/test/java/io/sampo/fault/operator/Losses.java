@@ -1,10 +1,9 @@
 package io.sampo.fault.operator;
 
+import com.google.common.collect.Maps;
 import io.sampo.harness.Json;
-import io.sampo.harness.Violation;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,16 +16,14 @@ import java.util.TreeSet;
 final class Losses {
   private final Deployment deployment;
   private final Clients clients;
-  private final Journal journal;
   private final Set<String> exposed = new TreeSet<>();
   private final Set<String> deleted = new TreeSet<>();
-  private final Map<Target, BitSet> backedUp = new EnumMap<>(Target.class);
+  private Map<Target, BitSet> backedUp = Map.of();
   private String backup = "";
 
-  Losses(Deployment deployment, Clients clients, Journal journal) {
+  Losses(Deployment deployment, Clients clients) {
     this.deployment = deployment;
     this.clients = clients;
-    this.journal = journal;
   }
 
   /** Prepares for the loss of these machines' volumes. The cluster must be healthy. */
@@ -36,7 +33,7 @@ final class Losses {
         Target.COLLECTIONS.stream()
             .filter(name -> !deployment.layout(name).survivesLossOf(ids))
             .toList();
-    journal.note("%s have the only replica of a shard of %s", victims, collections);
+    deployment.note("%s have the only replica of a shard of %s", victims, collections);
     expectLossOf(collections);
   }
 
@@ -44,9 +41,8 @@ final class Losses {
   void expectLossOf(Collection<String> collections) {
     exposed.addAll(collections);
     if (!exposed.isEmpty()) {
-      clients.update(ledger ->
-          List.of(Target.values())
-              .forEach(target -> backedUp.put(target, ledger.acknowledged(target))));
+      clients.update(
+          ledger -> backedUp = Maps.toMap(List.of(Target.values()), ledger::acknowledged));
       var names = Json.object("collections", exposed).toString();
       backup = deployment.call("POST", "/backups?wait=true", names).path("name").asText();
     }
@@ -58,13 +54,12 @@ final class Losses {
 
   /** Deletes a collection that lacks a shard. Fails if a replica of each should have survived. */
   void giveUp(String collection, String reason) {
-    if (!mayLose(collection)) {
-      throw new Violation(
-          Breach.LOST,
-          "every shard of %s had an in-sync replica on a surviving volume, but: %s"
-              .formatted(collection, reason));
-    }
-    journal.note("delete %s, because: %s", collection, reason);
+    Breach.LOST.unless(
+        mayLose(collection),
+        "every shard of %s had an in-sync replica on a surviving volume, but: %s",
+        collection,
+        reason);
+    deployment.note("delete %s, because: %s", collection, reason);
     clients.setWriting(false);
     clients.forfeit(collection);
     deployment.drop(collection);
@@ -76,7 +71,7 @@ final class Losses {
     if (deleted.isEmpty()) {
       return false;
     }
-    journal.note("restore %s from %s", deleted, backup);
+    deployment.note("restore %s from %s", deleted, backup);
     var names = Json.object("collections", deleted).toString();
     deployment.post("/backups/" + backup + "/restore?wait=true", names);
     clients.update(ledger ->

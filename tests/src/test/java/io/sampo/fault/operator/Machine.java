@@ -48,7 +48,7 @@ final class Machine implements Rest {
   }
 
   Volume volume() {
-    return new Volume(peer.process().folder().resolve("storage"));
+    return new Volume(peer.storage());
   }
 
   /** Returns the peer id that it last reported, or that its settings or its volume give it. */

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.sampo.harness.Json;
-import io.sampo.harness.Patience;
 import io.sampo.harness.Waits;
+import io.sampo.harness.Workers;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.RestClient;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,21 +51,17 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
       new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
 
   @Override
-  public int minPeers() {
-    return injection.minPeers();
-  }
-
-  @Override
   public Set<Equipment> needs() {
     var needs = EnumSet.of(Equipment.DEFAULT_TIMEOUTS);
     needs.addAll(injection.fault().needs);
     return needs;
   }
 
-  void run(Scene scene) {
+  @Override
+  public void run(Scene scene) {
     scene.clients().setWriting(false);
-    createIfAbsent(scene, PLAIN, "{}");
-    createIfAbsent(scene, LINEARIZABLE, "{'sampo_consistency': 'linearizable'}");
+    createIfAbsent(scene, "plain", "{}");
+    createIfAbsent(scene, "linearizable", "{'sampo_consistency': 'linearizable'}");
     var sickness = new Sickness(scene, injection.fault(), injection.victim().find(scene));
     var roles = rolesOf(scene, sickness.sick);
     var columns =
@@ -91,10 +88,9 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
   private static Optional<Duration> measure(Sickness sickness, List<WaitProbe> probes) {
     long from = System.nanoTime();
     var named = awaitNamed(sickness, from);
-    Waits.pause(Duration.ofNanos(Math.max(0, from + MIN_LENGTH.toNanos() - System.nanoTime())));
+    Waits.pause(MIN_LENGTH.minus(Waits.since(from)));
     long end = System.nanoTime();
-    Patience.LONG.require(
-        Breach.UNAVAILABLE,
+    Breach.UNAVAILABLE.unlessEventually(
         "requests through the healthy peers fail",
         () -> probes.stream().allMatch(probe -> probe.hasSucceededSince(end)));
     return named;
@@ -124,20 +120,15 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
     }
   }
 
-  private static void createIfAbsent(Scene scene, String path, String metadata) {
+  private static void createIfAbsent(Scene scene, String name, String metadata) {
+    var path = "/collections/" + name;
     var deployment = scene.deployment();
     if (!deployment.read(path + "/exists").path("exists").asBoolean()) {
-      deployment.call(
-          "PUT",
-          path + "?timeout=50",
-          """
-          {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 3, "replication_factor": 3,
-           "write_consistency_factor": 2, "metadata": %s}\
-          """
-              .formatted(metadata));
-      deployment
-          .machines()
-          .forEach(it -> deployment.through(it).call("PUT", path + "/points", POINTS));
+      deployment.create(
+          name,
+          "'shard_number': 3, 'replication_factor': 3, 'write_consistency_factor': 2",
+          "'metadata': " + metadata);
+      deployment.machines().forEach(it -> deployment.through(it).put(path + "/points", POINTS));
     }
   }
 
@@ -168,5 +159,45 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
   @Override
   public String toString() {
     return injection.toString();
+  }
+
+  /**
+   * A client that sends one request again and again. A <i>wait</i> lasts from a first attempt until
+   * the next success, so it includes failures and retries.
+   */
+  private static final class WaitProbe implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Workers workers = new Workers();
+    private long waitingSinceNanos = System.nanoTime();
+    private volatile long longestNanos;
+    private volatile long succeededFromNanos = System.nanoTime();
+
+    /** Starts the client. */
+    WaitProbe(BooleanSupplier request) {
+      workers.repeat(PAUSE, _ -> attempt(request));
+    }
+
+    private void attempt(BooleanSupplier request) {
+      if (request.getAsBoolean()) {
+        longestNanos = Math.max(longestNanos, System.nanoTime() - waitingSinceNanos);
+        succeededFromNanos = waitingSinceNanos;
+        waitingSinceNanos = System.nanoTime() + PAUSE.toNanos();
+      }
+    }
+
+    /** Returns whether a wait has begun after a time, and has ended. */
+    boolean hasSucceededSince(long nanos) {
+      return succeededFromNanos - nanos > 0;
+    }
+
+    Duration longestWait() {
+      return Duration.ofNanos(longestNanos);
+    }
+
+    @Override
+    public void close() {
+      workers.close();
+    }
   }
 }

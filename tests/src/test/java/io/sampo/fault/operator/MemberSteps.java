@@ -1,11 +1,8 @@
 package io.sampo.fault.operator;
 
-import io.sampo.harness.Patience;
-import io.sampo.harness.Violation;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /** The steps that change who the members are. */
 final class MemberSteps {
@@ -47,7 +44,7 @@ final class MemberSteps {
   static void drain(Scene scene, Machine leaving) {
     var asked = scene.anyOther(leaving);
     var path = "/cluster/peer/%d?drain=true&timeout=".formatted(leaving.id().orElseThrow());
-    scene.journal().note("drain %s; the leader is %s", leaving, scene.deployment().leader());
+    scene.deployment().note("drain %s; the leader is %s", leaving, scene.deployment().leader());
     if (scene.dice().oneIn(3)) {
       asked.delete(path + 1);
       var killed = scene.anyMachine();
@@ -56,13 +53,11 @@ final class MemberSteps {
       scene.kill(killed);
       scene.start(killed);
     }
-    Patience.LONG.requireNo(
-        Breach.STUCK,
+    Breach.STUCK.unlessEventually(
+        "the drain of %s does not end on %s".formatted(leaving, asked),
         () -> {
           scene.clients().requireNoViolation();
-          return asked.delete(path + 5).ifOk().filter(done -> done.asBoolean()).isPresent()
-              ? Optional.empty()
-              : Optional.of("the drain of %s does not end on %s".formatted(leaving, asked));
+          return asked.delete(path + 5).ifOk().filter(done -> done.asBoolean()).isPresent();
         });
     scene.deployment().discard(leaving);
   }
@@ -73,7 +68,7 @@ final class MemberSteps {
     scene.losses().expect(List.of(removed));
     var path = "/cluster/peer/%d?force=true".formatted(removed.id().orElseThrow());
     var outcome = scene.anyMachine().delete(path);
-    scene.journal().note("remove %s by force: %s", removed, outcome);
+    scene.deployment().note("remove %s by force: %s", removed, outcome);
     scene.check();
   }
 
@@ -106,16 +101,10 @@ final class MemberSteps {
   }
 
   private static long position(Scene scene, Machine survivor) {
-    var report =
-        survivor
-            .peer
-            .cli(List.of("inspect", survivor.volume().folder().toString(), "--json"))
-            .apart()
-            .run();
-    scene.journal().note("sampo inspect on %s: %s", survivor, report);
-    if (!report.json().has("position")) {
-      throw new Violation(Breach.STUCK, survivor + " has no known position: " + report);
-    }
+    var command = List.of("inspect", survivor.peer.storage().toString(), "--json");
+    var report = survivor.peer.cli(command).apart().run();
+    scene.deployment().note("sampo inspect on %s: %s", survivor, report);
+    Breach.STUCK.unless(report.json().has("position"), "%s has no position: %s", survivor, report);
     return report.json().path("position").asLong();
   }
 }

@@ -52,7 +52,7 @@ class OperatorFaultTest {
     var report = OperatorRound.run(plan, folder.resolve("round"));
     System.out.println(report);
     if (!report.isWell()) {
-      System.out.println(Files.readString(report.folder().resolve(OperatorRound.JOURNAL)));
+      System.out.println(Files.readString(report.folder().resolve(Deployment.JOURNAL)));
     }
     assertThat(report).matches(OperatorRound.Report::isWell);
   }

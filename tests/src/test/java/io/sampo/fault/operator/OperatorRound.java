@@ -1,7 +1,6 @@
 package io.sampo.fault.operator;
 
 import io.sampo.harness.Dice;
-import io.sampo.harness.Patience;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
 import io.sampo.junit.process.Shell;
@@ -16,13 +15,11 @@ import org.apache.commons.io.function.Uncheck;
  * which an operator recovers by the advice of Sampo. The first violation ends it.
  */
 public final class OperatorRound {
-  static final String JOURNAL = "journal.log";
 
   /** Batches per target before the first step, so that every shard has points. */
   private static final int FIRST_BATCHES = 5;
 
   private final RoundPlan plan;
-  private final Journal journal;
   private final Deployment deployment;
   private final Clients clients;
   private final Checks checks;
@@ -53,8 +50,7 @@ public final class OperatorRound {
 
   private OperatorRound(RoundPlan plan, Path folder) {
     this.plan = plan;
-    this.journal = new Journal(folder.resolve(JOURNAL));
-    this.deployment = new Deployment(plan, folder, journal);
+    this.deployment = new Deployment(plan, folder);
     this.clients = new Clients(deployment);
     this.checks = new Checks(deployment, clients);
   }
@@ -70,7 +66,7 @@ public final class OperatorRound {
   }
 
   private Optional<String> run() {
-    journal.note("%s", plan);
+    deployment.note("%s", plan);
     try (deployment;
         clients) {
       try {
@@ -79,7 +75,7 @@ public final class OperatorRound {
         return Optional.empty();
       } catch (AssertionError | RuntimeException e) {
         var text = doing + ", " + Violation.of(e).getMessage();
-        journal.note("%s%n%s", text, deployment.cluster.state());
+        deployment.note("%s%n%s", text, deployment.cluster.state());
         return Optional.of(text);
       }
     }
@@ -91,8 +87,7 @@ public final class OperatorRound {
     }
     deployment.resetScripts();
     deployment.start(deployment.machines());
-    Patience.LONG.require(
-        Breach.STUCK,
+    Breach.STUCK.unlessEventually(
         "no cluster forms",
         () -> {
           var scene = scene(0);
@@ -126,7 +121,7 @@ public final class OperatorRound {
 
   private void take(RoundStep step) {
     doing = step.toString();
-    journal.note("---- %s", step);
+    deployment.note("---- %s", step);
     if (deployment.size() < step.minPeers()) {
       var before = scene(0);
       before.grow(step.minPeers() - deployment.size());
@@ -134,20 +129,14 @@ public final class OperatorRound {
     }
     var scene = scene(doing.hashCode());
     clients.setWriting(scene.dice().oneIn(2));
-    journal.note("the clients %s", clients.isWriting() ? "write and read" : "only read");
-    switch (step) {
-      case Step action -> action.run(scene);
-      case Injection injection -> injection.run(scene);
-      case Calm calm -> calm.run(scene);
-      case Measurement measurement -> measurement.run(scene);
-    }
+    deployment.note("the clients %s", clients.isWriting() ? "write and read" : "only read");
+    step.run(scene);
     scene.recover();
   }
 
   /** A step's choices depend only on the seed and its name, so it can be repeated alone. */
   private Scene scene(int salt) {
     var dice = new Dice(new Dice(plan.seed()).seed() + salt);
-    var losses = new Losses(deployment, clients, journal);
-    return new Scene(deployment, clients, checks, losses, journal, dice);
+    return new Scene(deployment, clients, checks, new Losses(deployment, clients), dice);
   }
 }

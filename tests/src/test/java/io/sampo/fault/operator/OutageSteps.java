@@ -49,7 +49,7 @@ final class OutageSteps {
     scene.recover();
     CopySteps.createWithKey(scene, "'shards_number': 3, 'replication_factor': 2");
     CopySteps.fill(scene, 0);
-    long id = scene.dice().pick(Moves.awaitRest(scene, CopySteps.NAME).replicas()).peer();
+    long id = scene.dice().pick(scene.awaitRest(CopySteps.NAME).replicas()).peer();
     crashUntilRebuildBegins(scene, deployment.withId(id).orElseThrow(), id);
     CopySteps.awaitLayout(
         scene,
@@ -71,19 +71,19 @@ final class OutageSteps {
 
   private static void crashUntilRebuildBegins(Scene scene, Machine victim, long id) {
     var witness = scene.anyOther(victim);
-    long elsewhere = replicasBeside(id, layout(scene, witness));
+    long elsewhere = replicasBeside(id, scene.deployment().layout(witness, CopySteps.NAME));
     long inSyncAt = System.nanoTime();
     int failedStarts = 0;
     scene.kill(victim);
     for (int starts = 0; starts < MAX_STARTS; starts++) {
       Patience.ALERT.require(
           Breach.FALSE_STATUS, victim + " is not called down", () -> isCalled(witness, id, false));
-      var layout = layout(scene, witness);
+      var layout = scene.deployment().layout(witness, CopySteps.NAME);
       if (replicasBeside(id, layout) > elsewhere) {
         return;
       }
       if (layout.replicas().stream().anyMatch(it -> it.peer() == id && it.isInSync())) {
-        scene.journal().note("%s has a replica in sync", victim);
+        scene.deployment().note("%s has a replica in sync", victim);
         inSyncAt = System.nanoTime();
         failedStarts = 0;
       }
@@ -101,10 +101,6 @@ final class OutageSteps {
       scene.kill(victim);
       failedStarts++;
     }
-  }
-
-  private static Layout layout(Scene scene, Machine asked) {
-    return Layout.of(scene.deployment().through(asked).read(Layout.path(CopySteps.NAME)));
   }
 
   private static long replicasBeside(long id, Layout layout) {

@@ -3,7 +3,6 @@ package io.sampo.fault.operator;
 import io.sampo.fault.operator.ClusterCommand.Call;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Layout;
-import io.sampo.harness.Patience;
 import io.sampo.harness.Response;
 import java.util.Arrays;
 import java.util.Collections;
@@ -65,8 +64,7 @@ final class RandomCommands {
     }
     scene.check();
     for (var target : readable) {
-      Patience.LONG.require(
-          Breach.UNAVAILABLE,
+      Breach.UNAVAILABLE.unlessEventually(
           target + " could be read before the commands, and now cannot",
           () ->
               scene.deployment().serving().stream()
@@ -85,13 +83,12 @@ final class RandomCommands {
     var call =
         command.draw(new CommandDraw(command, dice, collection, layout, shard, members, down));
     if (command.isPromotion() && down.isPresent()) {
-      scene
-          .clients()
-          .update(_ -> {
-            if (mayTakeEffect(asked, call)) {
-              scene.clients().forfeit(collection);
-            }
-          });
+      var clients = scene.clients();
+      clients.update(_ -> {
+        if (mayTakeEffect(asked, call)) {
+          clients.forfeit(collection);
+        }
+      });
     } else if (mayTakeEffect(asked, call)) {
       hasForced |=
           down.filter(id -> call.target().matches(".*/" + id + "\\?.*force=true")).isPresent();
@@ -102,11 +99,11 @@ final class RandomCommands {
   private boolean mayTakeEffect(Machine asked, Call call) {
     if (call.method().isEmpty()) {
       var result = asked.cli(call.target());
-      scene.journal().note("%s on %s: %.300s", call, asked, result);
+      scene.deployment().note("%s on %s: %.300s", call, asked, result);
       return result.code() != 1 && result.code() != 2;
     }
     var outcome = asked.send(call.method(), call.target(), call.body());
-    scene.journal().note("%s on %s: %.300s", call, asked, outcome);
+    scene.deployment().note("%s on %s: %.300s", call, asked, outcome);
     return outcome.verdict() != Response.Verdict.REJECTED;
   }
 

@@ -2,8 +2,6 @@ package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Dice;
-import io.sampo.harness.Patience;
-import io.sampo.harness.Violation;
 import io.sampo.peers.LocalCluster;
 import java.util.List;
 import java.util.Optional;
@@ -30,11 +28,11 @@ final class Recovery {
   void run() {
     int actions = 0;
     do {
-      Violation.require(actions++ <= MAX_ACTIONS, Breach.STUCK, "the advice leads in a circle");
+      Breach.STUCK.unless(actions++ <= MAX_ACTIONS, "the advice leads in a circle");
       hasActed = false;
-      Patience.LONG.requireNo(Breach.STUCK, this::turn);
+      Breach.STUCK.ifLasting(this::turn);
     } while (hasActed);
-    scene.journal().note("healthy");
+    deployment.note("healthy");
   }
 
   /** Ends a wait, after which another begins. */
@@ -86,7 +84,7 @@ final class Recovery {
           machine.isRunning()
               && machine.view().filter(view -> view.thread().startsWith("stopped")).isEmpty();
       if (!isJoining && members.stream().noneMatch(machine::hasId)) {
-        scene.journal().note("%s is not a member", machine);
+        deployment.note("%s is not a member", machine);
         machine.bootstrapFrom(asked);
         scene.restart(machine);
         return true;

@@ -2,6 +2,7 @@ package io.sampo.fault.operator;
 
 import io.sampo.harness.Violation;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -55,11 +56,11 @@ enum Refusal {
           reinitFrom(scene, machine);
           return;
         }
-        scene.checks().forfeitMetadata();
+        scene.checks().forfeitMetadataExcept(Set.of());
         machine.set(StartFlag.DISCARD_METADATA);
       }
       case GIVE_UP_CHANGES -> {
-        scene.checks().forfeitMetadata();
+        scene.checks().forfeitMetadataExcept(Set.of());
         machine.bootstrapFrom(find(scene, isNamed, advice));
         machine.set(StartFlag.REINIT);
         machine.set(StartFlag.DISCARD_METADATA);
@@ -93,7 +94,7 @@ enum Refusal {
     for (var refusal : values()) {
       var advice = refusal.pattern.matcher(words);
       if (code != 0 && advice.find()) {
-        scene.journal().note("%s refuses: %s", machine, advice.group());
+        scene.deployment().note("%s refuses: %s", machine, advice.group());
         // A snapshot is restored into a running node, which has opened its replicas by then.
         if (refusal != KEEP_COLLECTION && !machine.hasReplicaFilesOfItsStart()) {
           throw new Violation(Breach.BAD_REFUSAL, machine + " changed its replicas:\n" + words);

@@ -1,16 +1,18 @@
 package io.sampo.fault.operator;
 
+import com.google.common.collect.Maps;
 import io.sampo.harness.Dice;
+import io.sampo.harness.Json;
 import io.sampo.harness.Patience;
+import io.sampo.harness.Request;
+import io.sampo.harness.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /// The steps that restore volumes from copies of different moments.
 ///
@@ -32,6 +34,7 @@ final class Rollback {
 
   private final Scene scene;
   private final Deployment deployment;
+  private final Clients clients;
   private final Dice dice;
 
   /** In the order of their copies. */
@@ -52,17 +55,13 @@ final class Rollback {
   private Rollback(Scene scene, int count) {
     this.scene = scene;
     deployment = scene.deployment();
+    clients = scene.clients();
     dice = scene.dice();
     victims = dice.shuffled(deployment.machines()).subList(0, count);
     victimIds = victims.stream().map(victim -> victim.id().orElseThrow()).toList();
+    var peers = deployment.read("/cluster/overview").path("peers");
     var voters =
-        deployment
-            .read("/cluster/overview")
-            .path("peers")
-            .valueStream()
-            .filter(peer -> peer.path("voter").asBoolean())
-            .map(peer -> peer.path("peer_id").asLong())
-            .toList();
+        Json.where(peers, "voter", true).map(peer -> peer.path("peer_id").asLong()).toList();
     long rolledBack = voters.stream().filter(victimIds::contains).count();
     mayLoseMetadata = rolledBack > voters.size() / 2;
     keepsMostVoters = voters.size() - rolledBack > voters.size() / 2;
@@ -84,12 +83,10 @@ final class Rollback {
     var secret = Secret.store(scene);
     var marks = scene.checks().marks();
     var kept = new BitSet();
-    scene
-        .clients()
-        .update(ledger -> {
-          ledger.settle();
-          List.of(Target.values()).forEach(target -> kept.or(ledger.acknowledged(target)));
-        });
+    clients.update(ledger -> {
+      ledger.settle();
+      List.of(Target.values()).forEach(target -> kept.or(ledger.acknowledged(target)));
+    });
     var spread = copyVolumes(secret);
     expectLostShards(spread);
     scene.checks().requireSameMetadata();
@@ -102,7 +99,7 @@ final class Rollback {
     startInAnyOrder();
     if (hasKeptMajority && scene.checks().bringUpToDate(victims)) {
       // A restored peer may serve stale reads only until it has the current metadata.
-      scene.clients().update(PointLedger::settle);
+      clients.update(PointLedger::settle);
     }
     scene.check();
     requireCollections();
@@ -121,7 +118,7 @@ final class Rollback {
     long from = System.nanoTime();
     long last = from;
     for (int i = 0; i < victims.size(); i++) {
-      scene.journal().note("copy the volume of %s", victims.get(i));
+      deployment.note("copy the volume of %s", victims.get(i));
       victims.get(i).takeImage();
       last = System.nanoTime();
       if (i == deletion) {
@@ -138,7 +135,7 @@ final class Rollback {
 
   private void write() {
     for (var target : Target.values()) {
-      scene.clients().write(victims.getLast(), target);
+      clients.write(victims.getLast(), target);
     }
   }
 
@@ -154,24 +151,17 @@ final class Rollback {
         switch (own.below(3)) {
           case 0 -> through.send("PATCH", path, "{'hnsw_config': {'m': 8}}");
           case 1 -> through.put(path + "/index", "{'field_name': 'n', 'field_schema': 'integer'}");
-          default ->
-              through.post(
-                  "/collections/aliases",
-                  "{'actions': [{'create_alias': {'collection_name': '%s', 'alias_name': '%s'}}]}"
-                      .formatted(name, name + "-alias"));
+          default -> through.alias(name + "-alias", name);
         };
-    scene.journal().note("change %s: %s", name, outcome);
+    deployment.note("change %s: %s", name, outcome);
   }
 
   /** Asks once for a collection, and returns whether that was acknowledged. */
   private boolean create(Machine through, String name, int replicas) {
     created.add(name);
-    var outcome =
-        through.put(
-            "/collections/" + name + "?timeout=10",
-            "{'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1, 'replication_factor': %d}"
-                .formatted(replicas));
-    scene.journal().note("create %s through %s: %s", name, through, outcome);
+    var creation = Request.creation(name, "'shard_number': 1, 'replication_factor': " + replicas);
+    var outcome = through.send(creation.parameter("timeout", 10));
+    deployment.note("create %s through %s: %s", name, through, outcome);
     return outcome.isOk() && required.add(name);
   }
 
@@ -179,19 +169,16 @@ final class Rollback {
   private void move(Dice own, List<Machine> copied) {
     var collection = own.oneIn(2) ? Target.UNREPLICATED.collection : own.pick(Target.COLLECTIONS);
     var target = own.pick(own.oneIn(3) ? deployment.machines() : copied);
-    var layout = Moves.awaitRest(scene, collection);
-    var movable =
-        layout
-            .where(one -> layout.state(one.shard(), target.id().orElseThrow()).isEmpty())
-            .replicas();
+    var layout = scene.awaitRest(collection);
+    var movable = layout.movableTo(target.id().orElseThrow());
     if (movable.isEmpty() || own.oneIn(5)) {
       return;
     }
     var replica = own.pick(movable);
     moved.add(new Shard(collection, replica.shard()));
-    Moves.start(scene, collection, replica, target);
+    scene.startMove(collection, replica, target);
     if (!own.oneIn(3)) {
-      Moves.awaitRest(scene, collection);
+      scene.awaitRest(collection);
     }
   }
 
@@ -200,37 +187,35 @@ final class Rollback {
         victims.size() == deployment.size() && spread.compareTo(SUPPORTED_SPREAD) <= 0;
     var exposed = new TreeSet<String>();
     for (var shard : moved) {
-      var layout = Moves.awaitRest(scene, shard.collection());
+      var layout = scene.awaitRest(shard.collection());
       if (!isSupported && (mayLoseMetadata || !layout.survivesLossOf(victimIds, shard.id()))) {
         exposed.add(shard.collection());
       }
     }
-    scene.journal().note("the copies span %d s, and may cost %s", spread.toSeconds(), exposed);
+    deployment.note("the copies span %d s, and may cost %s", spread.toSeconds(), exposed);
     scene.losses().expectLossOf(exposed);
   }
 
   /** Adds the points of the intact replicas to {@code kept}, and gives up all others. */
   private void stopAndRestore(BitSet kept) {
     var intact = deployment.machines().stream().filter(it -> !victims.contains(it)).toList();
-    scene
-        .clients()
-        .update(ledger -> {
-          intact.forEach(machine -> kept.or(pointsInSyncOn(machine)));
-          victims.forEach(scene::kill);
-          ledger.retain(kept);
-          ledger.beginPartition();
-        });
+    clients.update(ledger -> {
+      intact.forEach(machine -> kept.or(pointsInSyncOn(machine)));
+      victims.forEach(scene::kill);
+      ledger.retain(kept);
+      ledger.beginPartition();
+    });
     if (dice.oneIn(3)) {
       intact.forEach(scene::stop);
     }
-    scene.journal().note("restore the volumes of %s", victims);
+    deployment.note("restore the volumes of %s", victims);
     victims.forEach(Machine::restoreImage);
   }
 
   private BitSet pointsInSyncOn(Machine machine) {
     var ids = new BitSet();
     for (var collection : Target.COLLECTIONS) {
-      for (var replica : Moves.awaitRest(scene, collection).replicas()) {
+      for (var replica : scene.awaitRest(collection).replicas()) {
         if (machine.hasId(replica.peer())) {
           var path =
               "/collections/%s/shards/%d/points/scroll".formatted(collection, replica.shard());
@@ -272,19 +257,12 @@ final class Rollback {
   }
 
   private void requireCollections() {
-    Patience.LONG.requireNo(
-        Breach.SPLIT,
-        () -> {
-          var serving = deployment.serving();
-          var names =
-              serving.stream()
-                  .collect(
-                      Collectors.toMap(it -> it, it -> it.peer.collections().orElse(Set.of())));
-          return new HashSet<>(names.values()).size() == 1
-                  && names.values().stream().allMatch(found -> found.containsAll(required))
-              ? Optional.empty()
-              : Optional.of(
-                  "%s were acknowledged, and the ready peers have %s".formatted(required, names));
-        });
+    Breach.SPLIT.ifLasting(() -> {
+      var names = Maps.toMap(deployment.serving(), it -> it.peer.collections().orElse(Set.of()));
+      return Waits.unless(
+          Set.copyOf(names.values()).size() == 1
+              && names.values().stream().allMatch(found -> found.containsAll(required)),
+          "%s were acknowledged, and the ready peers have %s".formatted(required, names));
+    });
   }
 }

@@ -13,8 +13,14 @@ public sealed interface RoundStep permits Step, Injection, Calm, Measurement {
     return name.contains(":") ? Injection.parse(name) : Step.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
-  int minPeers();
+  default int minPeers() {
+    return Injection.PEERS;
+  }
 
   /** Returns what the round's machines must have from their first start. */
-  Set<Equipment> needs();
+  default Set<Equipment> needs() {
+    return Set.of();
+  }
+
+  void run(Scene scene);
 }

@@ -1,7 +1,6 @@
 package io.sampo.fault.operator;
 
 import io.sampo.harness.Json;
-import io.sampo.harness.Patience;
 
 /**
  * A collection or shard key with a replica on every peer, whose payloads have a text that occurs
@@ -16,11 +15,10 @@ record Secret(String text, boolean isKey) {
   static Secret store(Scene scene) {
     var dice = scene.dice().fork();
     var secret = new Secret("card-%016x".formatted(dice.seed()), dice.oneIn(2));
-    scene.journal().note("store %s", secret);
+    scene.deployment().note("store %s", secret);
     secret.create(scene.deployment(), dice.oneIn(2));
     for (var machine : scene.deployment().machines()) {
-      Patience.LONG.require(
-          Breach.LOST,
+      Breach.LOST.unlessEventually(
           "no file of %s has the payloads of %s".formatted(machine, secret),
           () -> !machine.volume().filesWith(secret.text).isEmpty());
     }
@@ -47,9 +45,8 @@ record Secret(String text, boolean isKey) {
 
   /** Deletes the key or the collection, unless it is gone already. */
   void delete(Scene scene) {
-    scene.journal().note("delete %s", this);
-    Patience.LONG.require(
-        Breach.STUCK,
+    scene.deployment().note("delete %s", this);
+    Breach.STUCK.unlessEventually(
         this + " cannot be deleted",
         () ->
             scene.deployment().serving().stream()

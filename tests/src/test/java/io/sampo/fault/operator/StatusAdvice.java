@@ -84,7 +84,7 @@ enum StatusAdvice {
 
   private static Program.Result run(Scene scene, Machine asked, String command) {
     var result = asked.cli(command + " --yes --timeout 30s");
-    scene.journal().note("sampo %s: %s", command, result);
+    scene.deployment().note("sampo %s: %s", command, result);
     return result;
   }
 
@@ -104,7 +104,7 @@ enum StatusAdvice {
       for (var known : values()) {
         var advice = known.pattern.matcher(text);
         if (advice.find() && known.follow(scene, asked, advice)) {
-          scene.journal().note("followed the status of %s: %s", asked, text);
+          scene.deployment().note("followed the status of %s: %s", asked, text);
           return true;
         }
       }

@@ -1,7 +1,6 @@
 package io.sampo.fault.operator;
 
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** What an operator does to a healthy cluster, rightly or not. */
@@ -31,8 +30,8 @@ public enum Step implements RoundStep {
   ROLL_BACK_ALL(1, Rollback::ofAll),
   CRASH_LOOP(3, OutageSteps::crashInALoop),
   DELETE_WHILE_DOWN(3, OutageSteps::deleteWhileDown),
-  REPLACE_PLACED_PEER(3, ReplacementSteps::replacePlacedPeer),
-  REPLACE_LISTENER(2, ReplacementSteps::replaceListener);
+  REPLACE_PLACED_PEER(3, CopySteps::replacePlacedPeer),
+  REPLACE_LISTENER(2, CopySteps::replaceListener);
 
   private final int minPeers;
   private final Consumer<Scene> action;
@@ -48,11 +47,7 @@ public enum Step implements RoundStep {
   }
 
   @Override
-  public Set<Equipment> needs() {
-    return Set.of();
-  }
-
-  void run(Scene scene) {
+  public void run(Scene scene) {
     action.accept(scene);
   }
 

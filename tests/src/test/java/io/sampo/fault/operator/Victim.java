@@ -1,6 +1,5 @@
 package io.sampo.fault.operator;
 
-import io.sampo.harness.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,8 +17,8 @@ enum Victim {
   /** Waits until there are a leader and a coordinator, and returns the machines in this role. */
   List<Machine> find(Scene scene) {
     var found = new ArrayList<Machine>();
-    Patience.LONG.require(
-        Breach.STUCK, "there is no leader or no coordinator", () -> found.addAll(findNow(scene)));
+    Breach.STUCK.unlessEventually(
+        "there is no leader or no coordinator", () -> found.addAll(findNow(scene)));
     return found;
   }
 

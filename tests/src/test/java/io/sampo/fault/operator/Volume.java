@@ -3,13 +3,12 @@ package io.sampo.fault.operator;
 import io.sampo.harness.Program;
 import io.sampo.harness.Violation;
 import io.sampo.junit.process.Shell;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 
 /** A peer's storage directory. */
 record Volume(Path folder) {
@@ -18,13 +17,11 @@ record Volume(Path folder) {
   }
 
   void swapWith(Volume other) {
-    try {
+    Uncheck.run(() -> {
       var aside = Files.move(folder, folder.resolveSibling("swapped"));
       Files.move(other.folder, folder);
       Files.move(aside, other.folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    });
   }
 
   /** Returns the files that contain an ASCII text. The peer may run, and delete files meanwhile. */

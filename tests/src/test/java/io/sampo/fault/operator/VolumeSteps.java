@@ -30,7 +30,7 @@ final class VolumeSteps {
     var original = scene.anyMachine();
     var member = scene.anyOther(original);
     var copy = scene.deployment().add();
-    scene.journal().note("copy the volume of %s to %s", original, copy);
+    scene.deployment().note("copy the volume of %s to %s", original, copy);
     scene.clients().update(_ -> copy.cloneFrom(original));
     if (scene.dice().oneIn(2)) {
       copy.bootstrapFrom(member);
@@ -56,7 +56,7 @@ final class VolumeSteps {
     var other = scene.anyOther(one);
     scene.stop(one);
     scene.stop(other);
-    scene.journal().note("swap the volumes of %s and %s", one, other);
+    scene.deployment().note("swap the volumes of %s and %s", one, other);
     one.swapVolumeWith(other);
     scene.deployment().start(List.of(one, other));
     scene.check();

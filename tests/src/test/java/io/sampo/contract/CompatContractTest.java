@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs fixed seeds of {@code ./dev compat differential}. Needs Python with qdrant-client. */
+/** Runs {@code ./dev compat differential} with fixed seeds, and {@code ./dev compat files}. */
 @Tag("long")
-class DifferentialContractTest {
+class CompatContractTest {
 
   @TempDir private Path folder;
 
@@ -26,5 +26,11 @@ class DifferentialContractTest {
       Program.of(SampoProcess.inTree("dev"), "compat", "differential", "--seeds", 10, ports)
           .succeed();
     }
+  }
+
+  /** Needs pyarrow, Polars and DuckDB. */
+  @Test
+  void exchangesFilesWithOtherPrograms() {
+    Program.of(SampoProcess.inTree("dev"), "compat", "files").succeed();
   }
 }

@@ -15,10 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Replays recorded Qdrant REST requests against a server of this build and compares the responses.
- */
-class RestOracleContractTest {
+/** Replays Qdrant's recorded REST requests and gRPC calls, and compares the responses. */
+class OracleContractTest {
   /** Number of REST steps whose responses match the recording. */
   private static final int EQUAL = 3805;
 
@@ -77,6 +75,18 @@ class RestOracleContractTest {
       var differing = report.failures(step -> !OTHERWISE.contains(step.name()));
       assertThat(differing).as(OracleReport.details(differing)).isEmpty();
       assertThat(report.passes(1) + report.passes(2)).isEqualTo(EQUAL);
+    }
+  }
+
+  @Test
+  void answersWhatQdrantAnswersOverGrpc(@TempDir Path folder) throws IOException {
+    try (var server = SampoProcess.start(folder);
+        var target = new GrpcTarget(server.grpcPort())) {
+      var report = new OracleReport().replay(target, OracleFile.GRPC);
+      System.out.print(report.table());
+      assertThat(report.failures(1)).as(OracleReport.details(report.failures(1))).isEmpty();
+      assertThat(report.failures(2)).as(OracleReport.details(report.failures(2))).isEmpty();
+      assertThat(report.passes(1)).isEqualTo(95);
     }
   }
 
