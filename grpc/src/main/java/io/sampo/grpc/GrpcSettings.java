@@ -46,32 +46,4 @@ public record GrpcSettings(
       throw new IllegalArgumentException("maxMessageBytes must be positive: " + maxMessageBytes);
     }
   }
-
-  /** Returns settings with the default limit on concurrent calls, and no maximum age. */
-  public static GrpcSettings of(
-      String host,
-      int port,
-      String title,
-      String version,
-      String commit,
-      int maxMessageBytes,
-      MemoryBudget memory,
-      ClientSecuritySettings clientSecurity) {
-    return new GrpcSettings(
-        host,
-        port,
-        title,
-        version,
-        commit,
-        maxMessageBytes,
-        DEFAULT_MAX_CALLS,
-        Duration.ZERO,
-        memory,
-        clientSecurity);
-  }
-
-  public GrpcSettings withMaxConnectionAge(Duration age) {
-    return new GrpcSettings(
-        host, port, title, version, commit, maxMessageBytes, maxCalls, age, memory, clientSecurity);
-  }
 }

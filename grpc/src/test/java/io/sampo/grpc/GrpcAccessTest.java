@@ -20,6 +20,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,13 +72,15 @@ class GrpcAccessTest {
     var binding =
         GrpcServer.start(
                 system,
-                GrpcSettings.of(
+                new GrpcSettings(
                     "127.0.0.1",
                     0,
                     "t",
                     "1",
                     "a",
                     1 << 20,
+                    GrpcSettings.DEFAULT_MAX_CALLS,
+                    Duration.ZERO,
                     MemoryBudget.unlimited(),
                     ClientSecuritySettings.of(keys)),
                 System::nanoTime,

@@ -99,9 +99,17 @@ class GrpcConnectionTest {
     server =
         GrpcServer.start(
                 SYSTEM,
-                GrpcSettings.of(
-                        "127.0.0.1", 0, "t", "1", "a", 4 << 20, memory, ClientSecuritySettings.OPEN)
-                    .withMaxConnectionAge(maxAge),
+                new GrpcSettings(
+                    "127.0.0.1",
+                    0,
+                    "t",
+                    "1",
+                    "a",
+                    4 << 20,
+                    GrpcSettings.DEFAULT_MAX_CALLS,
+                    maxAge,
+                    memory,
+                    ClientSecuritySettings.OPEN),
                 System::nanoTime,
                 PartialNodeApi.of(
                     new NoCollections(),

@@ -84,8 +84,17 @@ class GrpcGrantTest {
     var binding =
         GrpcServer.start(
             SYSTEM,
-            GrpcSettings.of(
-                "127.0.0.1", 0, "t", "1", "a", 1 << 20, MemoryBudget.unlimited(), security),
+            new GrpcSettings(
+                "127.0.0.1",
+                0,
+                "t",
+                "1",
+                "a",
+                1 << 20,
+                GrpcSettings.DEFAULT_MAX_CALLS,
+                Duration.ZERO,
+                MemoryBudget.unlimited(),
+                security),
             () -> nanos.addAndGet(tick.toNanos()),
             PartialNodeApi.of(new NoCollections(), api, new RecordedSnapshots()),
             new ResponseMetricsRecorder(InstantSource.system()),

@@ -102,13 +102,15 @@ class GrpcServerTest {
     ServerBinding binding =
         GrpcServer.start(
                 system,
-                GrpcSettings.of(
+                new GrpcSettings(
                     "127.0.0.1",
                     0,
                     "title",
                     "1.19.0",
                     "0".repeat(40),
                     MAX_MESSAGE_BYTES,
+                    GrpcSettings.DEFAULT_MAX_CALLS,
+                    Duration.ZERO,
                     MemoryBudget.unlimited(),
                     ClientSecuritySettings.OPEN),
                 System::nanoTime,

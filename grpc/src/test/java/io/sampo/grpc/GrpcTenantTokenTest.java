@@ -28,6 +28,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -110,8 +111,17 @@ class GrpcTenantTokenTest {
     var binding =
         GrpcServer.start(
                 system,
-                GrpcSettings.of(
-                    "127.0.0.1", 0, "t", "1", "a", 1 << 20, MemoryBudget.unlimited(), security),
+                new GrpcSettings(
+                    "127.0.0.1",
+                    0,
+                    "t",
+                    "1",
+                    "a",
+                    1 << 20,
+                    GrpcSettings.DEFAULT_MAX_CALLS,
+                    Duration.ZERO,
+                    MemoryBudget.unlimited(),
+                    security),
                 System::nanoTime,
                 PartialNodeApi.of(
                     echoing(CollectionsApi.class),

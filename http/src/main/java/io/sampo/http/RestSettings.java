@@ -53,46 +53,9 @@ public record RestSettings(
     require(keepAlive.isPositive(), "keepAlive must be positive");
   }
 
-  /** Returns settings with the default concurrency limit and idle timeout. */
-  public static RestSettings of(
-      String host,
-      int port,
-      long maxBodyBytes,
-      MemoryBudget memory,
-      NodeConfig config,
-      Identity identity,
-      BooleanSupplier serving,
-      LongSupplier nanoClock,
-      ClientSecuritySettings clientSecurity) {
-    int maxArrayBytes = (int) Math.min(maxBodyBytes, Integer.MAX_VALUE - 8);
-    return new RestSettings(
-        host,
-        port,
-        maxArrayBytes,
-        DEFAULT_MAX_REQUESTS,
-        memory,
-        DEFAULT_KEEP_ALIVE,
-        config,
-        identity,
-        serving,
-        nanoClock,
-        clientSecurity);
-  }
-
-  /** Returns settings whose idle timeout is at least {@code minimum}. */
-  public RestSettings keepingAliveFor(Duration minimum) {
-    return new RestSettings(
-        host,
-        port,
-        maxBodyBytes,
-        maxRequests,
-        memory,
-        minimum.compareTo(keepAlive) > 0 ? minimum : keepAlive,
-        config,
-        identity,
-        serving,
-        nanoClock,
-        clientSecurity);
+  /** Returns the idle timeout for a configured one, which can only raise the default. */
+  public static Duration keepAliveFor(Duration configured) {
+    return configured.compareTo(DEFAULT_KEEP_ALIVE) > 0 ? configured : DEFAULT_KEEP_ALIVE;
   }
 
   private static void require(boolean condition, String reason) {

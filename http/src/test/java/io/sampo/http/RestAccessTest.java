@@ -78,11 +78,13 @@ class RestAccessTest {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private static final RestSettings SETTINGS =
-      RestSettings.of(
+      new RestSettings(
           "127.0.0.1",
           0,
           32 << 20,
+          RestSettings.DEFAULT_MAX_REQUESTS,
           MemoryBudget.unlimited(),
+          RestSettings.DEFAULT_KEEP_ALIVE,
           NodeConfig.DEFAULTS,
           new Identity("t", "1", "a"),
           () -> true,
@@ -197,8 +199,8 @@ class RestAccessTest {
 
   @Test
   void theIdleTimeoutCanOnlyBeRaised() {
-    assertThat(SETTINGS.keepingAliveFor(Duration.ofHours(1)).keepAlive()).hasHours(1);
-    assertThat(SETTINGS.keepingAliveFor(Duration.ZERO)).isEqualTo(SETTINGS);
+    assertThat(RestSettings.keepAliveFor(Duration.ofHours(1))).hasHours(1);
+    assertThat(RestSettings.keepAliveFor(Duration.ZERO)).isEqualTo(RestSettings.DEFAULT_KEEP_ALIVE);
   }
 
   @Test

@@ -95,11 +95,13 @@ class RestGrantTest {
             AuditLog.NONE,
             false);
     var settings =
-        RestSettings.of(
+        new RestSettings(
             "127.0.0.1",
             0,
             1 << 20,
+            RestSettings.DEFAULT_MAX_REQUESTS,
             memory,
+            RestSettings.DEFAULT_KEEP_ALIVE,
             NodeConfig.DEFAULTS,
             new Identity("t", "1", "a"),
             () -> true,

@@ -500,11 +500,13 @@ class RestServerTest {
   @Test
   void aPortOfTheirOwnHasMetricsAndNothingElse() throws Exception {
     var settings =
-        RestSettings.of(
+        new RestSettings(
             "127.0.0.1",
             0,
             32 << 20,
+            RestSettings.DEFAULT_MAX_REQUESTS,
             MemoryBudget.unlimited(),
+            RestSettings.DEFAULT_KEEP_ALIVE,
             NodeConfig.DEFAULTS.with(ServiceKeys.METRICS_PREFIX, Optional.of("my_")),
             new Identity("t", "1", "a"),
             () -> true,

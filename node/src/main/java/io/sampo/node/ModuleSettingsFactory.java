@@ -57,6 +57,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -232,26 +233,29 @@ final class ModuleSettingsFactory {
 
   RestSettings rest(
       String host, int port, ClientSecuritySettings security, BooleanSupplier serving) {
-    return RestSettings.of(
-            host,
-            port,
-            settings.get(ServiceKeys.MAX_REQUEST_BYTES),
-            memory,
-            settings.config(),
-            new Identity(TITLE, Version.WIRE, Version.commit()),
-            serving,
-            System::nanoTime,
-            security)
-        .keepingAliveFor(settings.get(ServiceKeys.HTTP_KEEP_ALIVE));
+    return new RestSettings(
+        host,
+        port,
+        Math.toIntExact(settings.get(ServiceKeys.MAX_REQUEST_BYTES)),
+        RestSettings.DEFAULT_MAX_REQUESTS,
+        memory,
+        RestSettings.keepAliveFor(settings.get(ServiceKeys.HTTP_KEEP_ALIVE)),
+        settings.config(),
+        new Identity(TITLE, Version.WIRE, Version.commit()),
+        serving,
+        System::nanoTime,
+        security);
   }
 
   /** Returns the settings of the metrics-only server. */
   RestSettings metrics(int port, KeylessClients keyless, BooleanSupplier serving) {
-    return RestSettings.of(
+    return new RestSettings(
         settings.get(ServiceKeys.HOST),
         port,
-        settings.get(ServiceKeys.MAX_REQUEST_BYTES),
+        Math.toIntExact(settings.get(ServiceKeys.MAX_REQUEST_BYTES)),
+        RestSettings.DEFAULT_MAX_REQUESTS,
         memory,
+        RestSettings.DEFAULT_KEEP_ALIVE,
         settings.config().with(ServiceKeys.ENABLE_CORS, true),
         new Identity(TITLE, Version.WIRE, Version.commit()),
         serving,
@@ -306,8 +310,8 @@ final class ModuleSettingsFactory {
                         + metrics.text(node.standby().ownStatus(), anonymity)));
   }
 
-  GrpcSettings grpc(String host, int port, ClientSecuritySettings security) {
-    return GrpcSettings.of(
+  GrpcSettings grpc(String host, int port, Duration maxAge, ClientSecuritySettings security) {
+    return new GrpcSettings(
         host,
         port,
         TITLE,
@@ -316,6 +320,8 @@ final class ModuleSettingsFactory {
         Math.max(
             GrpcSettings.DEFAULT_MAX_MESSAGE_BYTES,
             (int) Math.min(2 * settings.get(ServiceKeys.MAX_REQUEST_BYTES), Integer.MAX_VALUE)),
+        GrpcSettings.DEFAULT_MAX_CALLS,
+        maxAge,
         memory,
         security);
   }

@@ -254,9 +254,7 @@ final class Node {
       var grpc =
           GrpcServer.start(
               system,
-              modules
-                  .grpc(host, port, security)
-                  .withMaxConnectionAge(settings.get(ServiceKeys.MAX_CONNECTION_AGE)),
+              modules.grpc(host, port, settings.get(ServiceKeys.MAX_CONNECTION_AGE), security),
               System::nanoTime,
               api,
               telemetry.grpc(),

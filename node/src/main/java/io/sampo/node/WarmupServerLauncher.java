@@ -41,7 +41,7 @@ record WarmupServerLauncher(ActorSystem<?> system, ModuleSettingsFactory modules
     var grpc =
         GrpcServer.start(
             system,
-            modules.grpc(host, ANY_PORT, security),
+            modules.grpc(host, ANY_PORT, Duration.ZERO, security),
             System::nanoTime,
             api.withPoints(points),
             unreported,

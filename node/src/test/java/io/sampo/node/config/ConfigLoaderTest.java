@@ -274,7 +274,7 @@ class ConfigLoaderTest {
 
   private static AuthResult judge(ApiKeyAuthenticator keys, String key) {
     return ClientSecuritySettings.of(keys)
-        .authenticate(Optional.of(key), Optional.empty())
+        .authenticate(name -> Optional.of(key).filter(_ -> name.equals("api-key")))
         .toCompletableFuture()
         .join();
   }

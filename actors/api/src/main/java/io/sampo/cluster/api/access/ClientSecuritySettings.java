@@ -77,10 +77,4 @@ public record ClientSecuritySettings(
   public @Nullable HardwareUsageCounter newAccount() {
     return reportsUsage ? new InMemoryHardwareUsageCounter() : null;
   }
-
-  /** Authenticates a client by the values of the two headers. */
-  public CompletionStage<AuthResult> authenticate(
-      Optional<String> apiKey, Optional<String> authorization) {
-    return authenticate(name -> name.equals("api-key") ? apiKey : authorization);
-  }
 }
