@@ -24,6 +24,9 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
   /** The factor by which rows that fail a pair may widen the search for a target. */
   private static final int MAX_WIDENING = 12;
 
+  /** A scan of this many rows per hit costs about as much as a narrow search of the graph. */
+  private static final long PROBED_ROWS_PER_HIT = 32;
+
   /** Rows between deadline checks. */
   private static final int CHECK_EVERY = 256;
 
@@ -57,6 +60,10 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    if (query.score().isContext()
+        && target.fallback().searchHighestIds(PROBED_ROWS_PER_HIT * query.limit(), hits, tally)) {
+      return;
+    }
     var walk = new Walk(new FilterMatchingRows(target.view(), target.plan(), tally));
     boolean isDone =
         query.score().hasTarget()

@@ -21,7 +21,7 @@ record ExampleSegment(
     GraphIndex graph,
     int ef,
     double accepted,
-    SegmentSearchStrategy fallback) {
+    RecommendQueryFullScan fallback) {
 
   /** Adds the best rows of this segment to the hits of all. */
   void offer(TopHits best, TopHits hits) {

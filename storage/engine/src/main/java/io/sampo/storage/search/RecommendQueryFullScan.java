@@ -3,10 +3,14 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.row.RowsSortedByPointId;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import org.jspecify.annotations.Nullable;
 
-/** Scores every row that passes the filter against all example vectors of a query. */
+/**
+ * Scores every row that passes the filter against all example vectors of a query. Higher ids win
+ * ties, so a scan from the highest id down ends once its hits have the best possible score.
+ */
 final class RecommendQueryFullScan implements SegmentSearchStrategy {
   private static final int CHECK_EVERY = 1 << 8;
   private static final long PART_NANOS = 250_000;
@@ -21,6 +25,11 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
   private final FilterPlan plan;
   private final int @Nullable [] candidates;
 
+  /** The order of the rows if there are no candidates. It is scanned backwards. */
+  private final RowsSortedByPointId.Sorted order;
+
+  private final boolean isInIdOrder;
+
   RecommendQueryFullScan(
       RecommendTopKQuery query, SegmentView view, int segment, int slot, FilterPlan plan) {
     this.query = query;
@@ -33,11 +42,16 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
         rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound()
             ? rows.toArray()
             : null;
+    // The order of the ids costs random reads, which pay off only where the best score is common.
+    var byId = view.segment().order();
+    isInIdOrder = byId.isSorted() || (candidates == null && query.score().isContext());
+    order =
+        isInIdOrder ? byId.upTo(view.bound()) : new RowsSortedByPointId.Sorted(view.bound(), null);
   }
 
   @Override
   public int size() {
-    return candidates == null ? view.bound() : candidates.length;
+    return candidates == null ? order.count() : candidates.length;
   }
 
   @Override
@@ -69,14 +83,13 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
       if (i % CHECK_EVERY == 0) {
         query.deadline().check();
       }
-      // Newer rows mostly have larger ids, which win ties, so they come first.
       int place = size() - 1 - i;
-      int row = candidates == null ? place : candidates[place];
+      int row = candidates == null ? order.row(place) : candidates[place];
       if (row >= view.bound()) {
         continue;
       }
       if (hits.floor() >= maxScore && !hits.admits(maxScore, segment, row)) {
-        if (view.segment().order().isSorted()) {
+        if (isInIdOrder) {
           break;
         }
       } else if (view.segment().rows().hasVector(row, slot) && matching.matches(row)) {
@@ -85,6 +98,20 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
       }
     }
     tally.vectorsCompared(compared * scorer.vectors() * scorer.bytes());
+  }
+
+  /** Adds the hits and returns true if the rows with the highest ids already decide the result. */
+  boolean searchHighestIds(long rows, TopHits hits, UsageCounter tally) {
+    if (!isInIdOrder) {
+      return false;
+    }
+    var found = hits.another(query.limit());
+    search(0, (int) Math.min(rows, size()), found, tally);
+    boolean isDecided = found.floor() >= query.score().maxScore();
+    if (isDecided) {
+      hits.addAll(found);
+    }
+    return isDecided;
   }
 
   @Override

@@ -59,6 +59,11 @@ record RecommendScoreFunction(
     return start >= 0 && vectors.size() % 2 == 1;
   }
 
+  /** Returns true for a context query, in which all points that satisfy the pairs tie. */
+  boolean isContext() {
+    return start >= 0 && !hasTarget();
+  }
+
   /** Reduces the similarities to all examples to one score. */
   @FunctionalInterface
   interface Combination {

@@ -235,16 +235,48 @@ class ExampleSearchTest {
     }
   }
 
-  @Test
-  void skipsPointsThatCannotWinATieInAnExactContextQuery() {
+  /** Returns a context that about half of the points satisfy. */
+  private RecommendQueryVectors.Context halfSpace() {
     var example = vectors(1).getFirst();
     var opposite = VectorField.dense(example).clone();
     for (int i = 0; i < opposite.length; i++) {
       opposite[i] = -opposite[i];
     }
-    var context =
-        new RecommendQueryVectors.Context(
-            List.of(new RecommendQueryVectors.Pair(example, new VectorValue.Dense(opposite))));
+    return new RecommendQueryVectors.Context(
+        List.of(new RecommendQueryVectors.Pair(example, new VectorValue.Dense(opposite))));
+  }
+
+  @Test
+  void leavesTheGraphAloneIfManyPointsSatisfyTheContext() {
+    // A narrow beam makes the graph cheaper than the scan.
+    assertScoresOnlyTheHighestIds(new SearchParams(10L, false, false, null, null, null));
+  }
+
+  @Test
+  void scansAContextQueryInTheOrderOfTheIds(@TempDir Path unsorted) {
+    var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, Distance.COSINE));
+    try (var shard = new EngineHarness(unsorted, EngineHarness.config(vectors, SOON))) {
+      rig = shard;
+      for (int id = POINTS - 1; id >= POINTS - 200; id--) {
+        rig.apply(new UpdateOperation.Upsert(List.of(point(id, vector(random)))));
+      }
+      assertScoresOnlyTheHighestIds(SearchParams.DEFAULT);
+    }
+  }
+
+  private void assertScoresOnlyTheHighestIds(SearchParams params) {
+    var context = halfSpace();
+    long start = compared();
+    var found = search(context, Filter.ALL, params);
+    long rows = (compared() - start) / (2 * DIMENSIONS * Float.BYTES);
+
+    assertThat(found).isEqualTo(search(context, Filter.ALL, EXACT));
+    assertThat(rows).isEqualTo(POINTS - ((PointId.Num) found.getLast().id()).value());
+  }
+
+  @Test
+  void skipsPointsThatCannotWinATieInAnExactContextQuery() {
+    var context = halfSpace();
     var all = new ShardRecommendRequest("", context, Filter.ALL, EXACT, null, POINTS);
     long start = compared();
     var ranked =
