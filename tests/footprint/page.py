@@ -7,14 +7,16 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
+from node import HOME
+
 from . import faults, results
 from .catalog import KINDS
 from .curve import BEAMS, TARGETS
-from .filters import FILTERS
 from .neighbours import CASES
 from .results import Run, Suite
 from .suite import PAGES
 from .tables import number, summary_table, table
+from .tiers import TIERS
 
 # A comment names a table, and the rows below it are replaced.
 MARKED_TABLE = re.compile(r"^(<!-- table: (\w+) -->\n)(?:\|.*\n)*", re.MULTILINE)
@@ -120,9 +122,20 @@ CURVE = [
     for limit in BEAMS
     for target in TARGETS
 ]
-SCARCE_SERIES = [
-    *(f"defaults, {f}" for f in ("no filter", "indexed 1 %", "indexed 10 %", "unindexed 1 %")),
-    "on disk, no filter",
+TIER_SEARCHES = [
+    Figure("Memory MB", "memory MB"),
+    Figure("Searches per second", "16 REST clients: searches per second"),
+    Figure("p50 ms", "one client: p50 ms"),
+    Figure("p99 ms", "one client: p99 ms"),
+    Figure("Read kB", "KB read"),
+    Figure("Recall@10", "recall"),
+]
+TIER_LOADS = [
+    Figure("Acknowledged, s", "s until acknowledged"),
+    Figure("Indexed, s", "s until green"),
+    Figure("CPU µs per point", "CPU µs per point"),
+    Figure("Bytes written per point", "bytes written per point"),
+    Figure("Segments", "segments"),
 ]
 WARM = [Figure("Per second", "per second", max), CPU, Figure("p99 ms", "p99 ms"), RECALL]
 WARM_SERIES = ["3x2, top 10", "3x2, top 100", "3x3, upsert 1"]
@@ -197,14 +210,8 @@ TABLES: dict[str, tuple[str, Callable[[Run], str]]] = {
     "kinds_summary": ("kinds", summary_table),
     "kinds": ("kinds", partial(series_table, "Request", KINDS, [CPU, RECALL])),
     "curve": ("curve", partial(figure_table, CURVE)),
-    "saturate": ("saturate", partial(figure_table, [*THROUGHPUT, *LOAD])),
-    "filters": ("filters", partial(series_table, "Filter", FILTERS, [CPU, RECALL])),
-    "scarce": (
-        "scarce",
-        partial(
-            series_table, "Search", SCARCE_SERIES, [Figure("Read kB", "KB read, mean"), CPU, RECALL]
-        ),
-    ),
+    "tier_searches": ("tiers", partial(series_table, "Tier", TIERS, TIER_SEARCHES)),
+    "tier_loads": ("tiers", partial(series_table, "Tier", TIERS, TIER_LOADS)),
     "replicas": ("replicas", partial(series_table, "Request", WARM_SERIES, WARM)),
     "neighbours": ("neighbours", partial(series_table, "Case", CASES, NEIGHBOURS, separator=", ")),
     "faults": (faults.SCENARIO, fault_table),
@@ -252,7 +259,7 @@ def main() -> None:
         parser.error(str(error))
     from .plots import draw  # Needs matplotlib, which the tests do not.
 
-    draw(list(suite.runs.values()), page.file.with_name("images"))
+    draw(list(suite.runs.values()), HOME / "docs/images")
     page.file.write_text(text)
 
 

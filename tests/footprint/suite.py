@@ -36,6 +36,10 @@ class Page(NamedTuple):
     def results(self) -> Path:
         return self.file.with_suffix(".json")
 
+    @property
+    def has_rival(self) -> bool:
+        return any(part.with_rival for part in self.parts.values())
+
 
 WORDNET = Page(
     HOME / "docs/benchmarks.md",
@@ -55,9 +59,9 @@ WORDNET = Page(
         faults.SCENARIO: Part(with_rival=False),
     },
 )
-# The first scenario also measures the load.
 PASSAGES = Page(
-    HOME / "docs/benchmarks-million.md", dict.fromkeys(("saturate", "filters", "scarce"), Part())
+    HOME / "docs/operations/sizing.md",
+    {"tiers": Part(with_rival=False, options=("--time-limit=180",))},
 )
 PAGES = {"wordnet": WORDNET, "passages": PASSAGES}
 
@@ -67,7 +71,7 @@ def make_parser() -> argparse.ArgumentParser:
     add = parser.add_argument
     add("page", choices=PAGES, help="the page of this data set")
     add("--data", type=Path, required=True, metavar="DIR")
-    add("--qdrant", type=executable, required=True, metavar="EXECUTABLE")
+    add("--qdrant", type=executable, metavar="EXECUTABLE", help="the rival, for wordnet")
     add("--qdrant-build", default="Official binary", metavar="TEXT", help="where it is from")
     add("--processor", required=True, metavar="TEXT", help="its generation, such as Skylake")
     add("--launcher", type=executable, default=HOME / "bin/sampo", help="replaces this build")
@@ -123,8 +127,11 @@ def main() -> None:
     arguments = parser.parse_args()
     page = PAGES[arguments.page]
     file = arguments.json or page.results
-    machine = describe_machine(arguments.processor)
-    suite = Suite({"Machine": machine, f"{RIVAL}'s build": arguments.qdrant_build})
+    suite = Suite({"Machine": describe_machine(arguments.processor)})
+    if page.has_rival:
+        if not arguments.qdrant:
+            parser.error(f"{arguments.page} needs --qdrant")
+        suite.setup[f"{RIVAL}'s build"] = arguments.qdrant_build
     try:
         data = Dataset.read(arguments.data)
         if page is WORDNET:

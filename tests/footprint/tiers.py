@@ -30,7 +30,7 @@ TIERS = {
     "codes": (12, 0.125),
 }
 CACHE_SHARE = 0.7  # Of a container, after the heap's quarter and the JVM's tables for it.
-PROCESS_MB = 300  # What the JVM needs whatever its heap.
+PROCESS_MB = 500  # What the JVM needs whatever its heap.
 MAX_HALF_SECONDS = 30
 
 
