@@ -32,6 +32,7 @@ TIERS = {
 CACHE_SHARE = 0.7  # Of a container, after the heap's quarter and the JVM's tables for it.
 PROCESS_MB = 500  # What the JVM needs whatever its heap.
 MAX_HALF_SECONDS = 30
+WARM_UP_SECONDS = 40  # Of the 16 clients, for the JIT compilers.
 
 
 @cache
@@ -83,4 +84,4 @@ def search(server: Server, data: Dataset, options: Options) -> Steps:
     yield "KB read", mean(kilobytes)
     yield "recall", data.recall(counted.results)
     yield from percentiles("one client:", counted.latencies_ms)
-    yield from throughput(server, data, options, payloads=False)
+    yield from throughput(server, data, options, payloads=False, lead_seconds=WARM_UP_SECONDS)
