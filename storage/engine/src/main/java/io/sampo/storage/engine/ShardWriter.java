@@ -248,7 +248,8 @@ final class ShardWriter {
 
   /** Appends each segment's buffered deletions to its log, as the last step of an operation. */
   void writeDeletions() {
-    segments().forEach(segment -> segment.deleted().write());
+    points.writeDeletions();
+    tombstones.writeDeletions();
   }
 
   /** Checks the structure of what has been written since the last call. */

@@ -96,7 +96,12 @@ public final class WritableSegmentSet {
 
   /** Returns true if none of these segments has a live row. Ignores rows in the write buffer. */
   public boolean isEmpty() {
-    return segments().stream().allMatch(segment -> segment.liveCount() == 0);
+    for (var segment : sealed) {
+      if (segment.liveCount() > 0) {
+        return false;
+      }
+    }
+    return appender == null || appender.segment().liveCount() == 0;
   }
 
   /** Returns the id's live row, or {@code null}. Ignores buffered rows. */
@@ -212,6 +217,16 @@ public final class WritableSegmentSet {
       row.segment().deleted().end(row.row(), operation);
     }
     return isAlive;
+  }
+
+  /** Appends each segment's buffered deletions to its log, as the last step of an operation. */
+  public void writeDeletions() {
+    for (var segment : sealed) {
+      segment.deleted().write();
+    }
+    if (appender != null) {
+      appender.segment().deleted().write();
+    }
   }
 
   /** Frees the batch buffers, which have grown to the largest batch. Call between operations. */
