@@ -190,7 +190,7 @@ public final class BackupSource implements RestoreSource {
       stagedOn.put(shard, peer);
       downloads.add(stage(peer, shard));
     }
-    Futures.all(downloads).join();
+    PeerTasks.await(Futures.all(downloads));
     return end;
   }
 
@@ -219,7 +219,7 @@ public final class BackupSource implements RestoreSource {
         Optional.ofNullable(stagedOn.get(stored))
             .filter(able::contains)
             .orElseGet(() -> able.get(shard % able.size()));
-    stage(holder, stored).join();
+    PeerTasks.await(stage(holder, stored));
     return Optional.of(holder);
   }
 
@@ -227,7 +227,7 @@ public final class BackupSource implements RestoreSource {
   public boolean install(
       RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex) {
     var stored = stored(plan, shard);
-    stage(holder, stored).join(); // again if the holder has restarted
+    PeerTasks.await(stage(holder, stored)); // again if the holder has restarted
     var request =
         new BackupCalls.Install(
             stored, target.collection(), target.shard(), catalogIndex, plan.keepsKeys());
@@ -242,7 +242,7 @@ public final class BackupSource implements RestoreSource {
   /** Brings a shard's files to this peer, and returns their folder. */
   public Path download(RestorePlan plan, int shard) {
     var stored = stored(plan, shard);
-    stage(peers.self(), stored).join();
+    PeerTasks.await(stage(peers.self(), stored));
     return staging.folder(stored);
   }
 
