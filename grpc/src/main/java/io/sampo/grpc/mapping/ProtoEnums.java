@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProtoEnums {
   /** The constant of each value that has one, since point requests read enums too. */
-  private static final Map<EnumValueDescriptor, Object> CONSTANTS = new ConcurrentHashMap<>();
+  private static final Map<Key, Object> CONSTANTS = new ConcurrentHashMap<>();
+
+  private record Key(EnumValueDescriptor value, Class<?> type) {}
 
   private ProtoEnums() {}
 
@@ -25,7 +27,7 @@ final class ProtoEnums {
     if (value.equals(Collections.Datatype.Default.getValueDescriptor())) {
       return null;
     }
-    return type.cast(CONSTANTS.computeIfAbsent(value, _ -> find(value, type)));
+    return type.cast(CONSTANTS.computeIfAbsent(new Key(value, type), _ -> find(value, type)));
   }
 
   private static Object find(EnumValueDescriptor value, Class<?> type) {
