@@ -66,7 +66,8 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
 
   private long nanosPerRow() {
     long vectors = Math.max(1, query.score().vectors().size());
-    return 1 + vectors * SearchCostModel.rows(1, strideBytes(), candidates == null);
+    boolean isSequential = candidates == null && order.byId() == null;
+    return 1 + vectors * SearchCostModel.rows(1, strideBytes(), isSequential);
   }
 
   private long strideBytes() {
