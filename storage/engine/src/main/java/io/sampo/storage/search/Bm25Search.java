@@ -4,7 +4,6 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.field.TermPostings;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
@@ -12,7 +11,6 @@ import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.storage.shard.ShardTextSearchRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,20 +69,7 @@ final class Bm25Search {
       deadline.check();
       score(source, hits);
     }
-    hits.sort();
-    deadline.memory().grow(hits.size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
-    var points = new ArrayList<ScoredPoint>(hits.size());
-    for (int i = 0; i < hits.size(); i++) {
-      var view = hits.view(i);
-      int row = hits.row(i);
-      if (search.scoreThreshold() == null || hits.score(i) > search.scoreThreshold()) {
-        long operation = view.version(row);
-        points.add(
-            new ScoredPoint(
-                view.returnedId(row), operation, hits.score(i), null, null, null, null));
-      }
-    }
-    return points;
+    return hits.toPoints(search.scoreThreshold());
   }
 
   /** Returns the postings of the query terms. Rejects a field without a scoring text index. */
@@ -103,7 +88,7 @@ final class Bm25Search {
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadInput("Validation failed: " + reason));
+    return RejectedException.badInput("Validation failed: " + reason);
   }
 
   private void checkTimeout() {

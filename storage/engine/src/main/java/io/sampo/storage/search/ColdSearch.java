@@ -97,11 +97,6 @@ final class ColdSearch implements SegmentSearchStrategy {
   }
 
   @Override
-  public int unitsPerTask() {
-    return 1;
-  }
-
-  @Override
   public long costNanos() {
     return segments.stream().mapToLong(ColdSegment::costNanos).sum();
   }

@@ -1,7 +1,6 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
@@ -22,7 +21,8 @@ public record NearestQuery(
     ShardVectorSearchRequest search,
     VectorValue vector,
     float minScore,
-    Deadline deadline) {
+    Deadline deadline)
+    implements TopKQuery {
 
   /** Validates the search against the field and preprocesses its vector. */
   public static NearestQuery of(
@@ -55,12 +55,11 @@ public record NearestQuery(
   NearestQuery withIdf(List<SegmentView> views) {
     if (!IdfWeighting.appliesTo(views, field)) {
       if (search.params().idfCorpus() != null) {
-        throw new RejectedException(
-            new Rejection.BadInput(
-                "Validation failed: search param `idf` requires a sparse vector with the `idf`"
-                    + " modifier, which vector \""
-                    + field.name()
-                    + "\" is not"));
+        throw RejectedException.badInput(
+            "Validation failed: search param `idf` requires a sparse vector with the `idf`"
+                + " modifier, which vector \""
+                + field.name()
+                + "\" is not");
       }
       return this;
     }
@@ -101,5 +100,25 @@ public record NearestQuery(
 
   Distance distance() {
     return field.distance();
+  }
+
+  @Override
+  public Distance scale() {
+    return distance();
+  }
+
+  @Override
+  public int limit() {
+    return search.limit();
+  }
+
+  @Override
+  public @Nullable Float scoreThreshold() {
+    return search.scoreThreshold();
+  }
+
+  @Override
+  public List<SegmentSearchStrategy> searchers(List<SegmentView> views) {
+    return SearchPlan.of(views, this);
   }
 }

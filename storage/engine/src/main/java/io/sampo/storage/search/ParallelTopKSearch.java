@@ -7,8 +7,6 @@ import io.sampo.storage.scheduling.ReadTask;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ResultHeapSizeEstimator;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -175,7 +173,7 @@ final class ParallelTopKSearch {
             tally.publish();
             report(hits);
             position.onFound(hits);
-            response.complete(respond(hits));
+            response.complete(hits.toPoints(query.scoreThreshold()));
           }
         }
       } catch (Throwable failure) {
@@ -204,22 +202,5 @@ final class ParallelTopKSearch {
         }
       }
     }
-  }
-
-  private List<ScoredPoint> respond(TopHits hits) {
-    query.deadline().memory().grow(hits.size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
-    var points = new ArrayList<ScoredPoint>(hits.size());
-    hits.sort();
-    for (int i = 0; i < hits.size(); i++) {
-      var score = query.displayed(hits.score(i));
-      if (query.accepts(score)) {
-        var view = hits.view(i);
-        var row = hits.row(i);
-        points.add(
-            new ScoredPoint(
-                view.returnedId(row), view.version(row), score, null, null, null, null));
-      }
-    }
-    return points;
   }
 }

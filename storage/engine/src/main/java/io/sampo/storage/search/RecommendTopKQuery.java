@@ -138,13 +138,7 @@ record RecommendTopKQuery(
   }
 
   @Override
-  public float displayed(float inner) {
-    return inner;
-  }
-
-  @Override
-  public boolean accepts(float displayed) {
-    var threshold = search.scoreThreshold();
-    return threshold == null || displayed > threshold;
+  public @Nullable Float scoreThreshold() {
+    return search.scoreThreshold();
   }
 }

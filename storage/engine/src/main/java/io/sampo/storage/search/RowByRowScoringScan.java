@@ -27,25 +27,6 @@ record RowByRowScoringScan(
     implements SegmentSearchStrategy {
   private static final long PART_NANOS = 250_000;
 
-  /** Creates an exact scan of the original vectors. */
-  RowByRowScoringScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      int slot,
-      FilterPlan plan,
-      long nanosPerRow) {
-    this(
-        query,
-        view,
-        segment,
-        slot,
-        plan,
-        nanosPerRow,
-        view.segment().vectors(slot).averageBytes(),
-        () -> view.segment().vectors(slot).scorer(query.vector()));
-  }
-
   @Override
   public int size() {
     return view.bound();

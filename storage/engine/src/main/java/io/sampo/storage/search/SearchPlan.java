@@ -12,6 +12,7 @@ import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.MultivectorFieldStorage;
+import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.SearchVerifier;
 import io.sampo.storage.segment.SegmentView;
@@ -292,9 +293,7 @@ public final class SearchPlan {
   }
 
   private @Nullable SegmentSearchStrategy choose(MultivectorFieldStorage multi) {
-    var rows =
-        new RowByRowScoringScan(
-            query, view, segment, slot, filter, multi.rowScoringNanos(query.vector()));
+    var rows = exactRowScan(multi.rowScoringNanos(query.vector()));
     if (query.search().params().exact()) {
       return rows;
     }
@@ -331,16 +330,7 @@ public final class SearchPlan {
             view.bound(),
             QuantizationPolicy.oversampled(isRescored ? countRescored(quantized) : limit, params));
     var scoring = MaxSimScoring.quantized(query, multi, quantized);
-    var scan =
-        new RowByRowScoringScan(
-            query,
-            view,
-            segment,
-            slot,
-            filter,
-            scoring.nanosPerRow(),
-            scoring.bytesPerRow(),
-            scoring.scorers());
+    var scan = rowScan(scoring.nanosPerRow(), scoring.bytesPerRow(), scoring.scorers());
     var estimating = cheapest(multi, wanted, new GraphScoringMode.Multivectors(scoring), scan);
     return isRescored
         ? new OversampleAndRescoreSearch(
@@ -351,8 +341,7 @@ public final class SearchPlan {
   /** Chooses between the inverted index and a scan of filter candidates. */
   private SegmentSearchStrategy choose(SparseFieldStorage sparse) {
     var postings = new SparsePostingListScan(query, view, segment, sparse, filter);
-    var rows =
-        new RowByRowScoringScan(query, view, segment, slot, filter, SearchCostModel.SPARSE_ROW);
+    var rows = exactRowScan(SearchCostModel.SPARSE_ROW);
     if (sparse.isApproximate() && query.search().params().exact()) {
       return rows;
     }
@@ -446,23 +435,8 @@ public final class SearchPlan {
     var codes = new LazyQuantizedQuery(quantized, query.dense());
     long bytes = quantized.strideBytes();
     var estimating =
-        new RowByRowScoringScan(
-            query,
-            view,
-            segment,
-            slot,
-            filter,
-            SearchCostModel.rows(1, bytes, false),
-            bytes,
-            () -> codes.get()::score);
-    var exact =
-        new RowByRowScoringScan(
-            query,
-            view,
-            segment,
-            slot,
-            filter,
-            SearchCostModel.rows(1, dense.averageBytes(), false));
+        rowScan(SearchCostModel.rows(1, bytes, false), bytes, () -> codes.get()::score);
+    var exact = exactRowScan(SearchCostModel.rows(1, dense.averageBytes(), false));
     return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment, isRescored);
   }
 
@@ -482,6 +456,17 @@ public final class SearchPlan {
         candidateScan(candidates, dense.averageBytes(), () -> dense.blockScorer(query.dense()));
     return new QuantizedScanWithFallback(
         estimating, exact, codes, countRescored(ranking), segment, true);
+  }
+
+  private RowByRowScoringScan exactRowScan(long nanosPerRow) {
+    var vectors = view.segment().vectors(slot);
+    return rowScan(nanosPerRow, vectors.averageBytes(), () -> vectors.scorer(query.vector()));
+  }
+
+  private RowByRowScoringScan rowScan(
+      long nanosPerRow, long bytesPerRow, Supplier<RowScorer> newScorer) {
+    return new RowByRowScoringScan(
+        query, view, segment, slot, filter, nanosPerRow, bytesPerRow, newScorer);
   }
 
   private PrefilteredVectorScan candidateScan(

@@ -37,7 +37,7 @@ record SegmentRecallProbe(
 
   @Override
   public List<ScoredPoint> search(ShardVectorSearchRequest search, Deadline deadline) {
-    var query = new NearestTopKQuery(NearestQuery.of(field, search, deadline));
+    var query = NearestQuery.of(field, search, deadline);
     return new ParallelTopKSearch(
             () -> unexpired.apply(views, deadline), query, new ShardIoUsageMeter())
         .run(Runnable::run, 1)

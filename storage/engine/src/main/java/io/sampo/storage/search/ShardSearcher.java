@@ -8,7 +8,6 @@ import io.sampo.storage.io.Hold;
 import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.ExpiryCutoff;
-import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;
@@ -29,6 +28,7 @@ import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.ExpiredRows;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.field.VectorSchema;
 import io.sampo.storage.segment.write.PointConflictResolver;
@@ -38,7 +38,6 @@ import io.sampo.storage.shard.RecallProbe;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
 import io.sampo.storage.shard.ShardShare;
-import io.sampo.storage.shard.ShardTextSearchRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.ArrayList;
@@ -178,18 +177,7 @@ public record ShardSearcher(
     }
     var views =
         unexpired(request instanceof ShardReadRequest.MatchingIds ? segments : seen, deadline);
-    return new ShardSearcher(
-        operation,
-        schema,
-        views,
-        views,
-        0,
-        tombstones,
-        settings,
-        usage,
-        recovery,
-        generation,
-        null);
+    return copy(views, views, 0, usage, null);
   }
 
   private List<SegmentView> unexpired(List<SegmentView> views, Deadline deadline) {
@@ -201,10 +189,15 @@ public record ShardSearcher(
 
   @Override
   public ShardSearcher withoutExpired(ExpiryCutoff cutoff) {
-    return copy(usage, cutoff);
+    return copy(segments, seen, deferred, usage, cutoff);
   }
 
-  private ShardSearcher copy(ShardIoUsageMeter usage, @Nullable ExpiryCutoff expiry) {
+  private ShardSearcher copy(
+      List<SegmentView> segments,
+      List<SegmentView> seen,
+      long deferred,
+      ShardIoUsageMeter usage,
+      @Nullable ExpiryCutoff expiry) {
     return new ShardSearcher(
         operation,
         schema,
@@ -250,7 +243,7 @@ public record ShardSearcher(
 
   private ShardSearcher charged(Deadline deadline) {
     var account = deadline.usage();
-    return account == null ? this : copy(usage.charging(account), expiry);
+    return account == null ? this : copy(segments, seen, deferred, usage.charging(account), expiry);
   }
 
   private <A> A respond(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
@@ -267,10 +260,14 @@ public record ShardSearcher(
                   var payload,
                   var vectors) ->
               ordered(order, limit, filter, payload, vectors, deadline);
-          case ShardReadRequest.Sample sample -> sample(sample, deadline);
-          case ShardReadRequest.SearchText(var search) -> ranked(search, deadline);
-          case ShardReadRequest.EvaluateFormula evaluate -> evaluate(evaluate, deadline);
-          case ShardReadRequest.Facet facet -> facet(facet, deadline);
+          case ShardReadRequest.Sample sample ->
+              metered(tally -> new RandomPointSampler(sample, seen, deadline, tally).run());
+          case ShardReadRequest.SearchText(var search) ->
+              metered(tally -> new Bm25Search(seen, search, deadline, tally).run());
+          case ShardReadRequest.EvaluateFormula evaluate ->
+              metered(tally -> new FormulaRescorer(evaluate, tally).of(seen, deadline));
+          case ShardReadRequest.Facet facet ->
+              metered(tally -> new FacetCounter(facet, deadline, tally).count(seen));
           case ShardReadRequest.Count(var filter, var exact) -> count(filter, exact, deadline);
           case ShardReadRequest.MatchingIds(var filter) -> resolve(filter, deadline);
           case ShardReadRequest.ReadPointStates(var after, var limit, var among) ->
@@ -283,20 +280,7 @@ public record ShardSearcher(
 
   @Override
   public ShardSearcher stored() {
-    return deferred == 0
-        ? this
-        : new ShardSearcher(
-            operation,
-            schema,
-            segments,
-            segments,
-            0,
-            tombstones,
-            settings,
-            usage,
-            recovery,
-            generation,
-            expiry);
+    return deferred == 0 ? this : copy(segments, segments, 0, usage, expiry);
   }
 
   @Override
@@ -376,27 +360,9 @@ public record ShardSearcher(
     }
   }
 
-  private List<ScoredPoint> sample(ShardReadRequest.Sample sample, Deadline deadline) {
+  private <T> T metered(Function<UsageCounter, T> read) {
     try (var tally = usage.tally()) {
-      return new RandomPointSampler(sample, seen, deadline, tally).run();
-    }
-  }
-
-  private List<ScoredPoint> ranked(ShardTextSearchRequest search, Deadline deadline) {
-    try (var tally = usage.tally()) {
-      return new Bm25Search(seen, search, deadline, tally).run();
-    }
-  }
-
-  private List<ScoredPoint> evaluate(ShardReadRequest.EvaluateFormula asked, Deadline deadline) {
-    try (var tally = usage.tally()) {
-      return new FormulaRescorer(asked, tally).of(seen, deadline);
-    }
-  }
-
-  private List<FacetHit> facet(ShardReadRequest.Facet facet, Deadline deadline) {
-    try (var tally = usage.tally()) {
-      return new FacetCounter(facet, deadline, tally).count(seen);
+      return read.apply(tally);
     }
   }
 
@@ -498,9 +464,7 @@ public record ShardSearcher(
   public CompletionStage<List<ScoredPoint>> search(
       ShardVectorSearchRequest search, Deadline deadline) {
     return search(
-        search.using(),
-        search.share(),
-        field -> new NearestTopKQuery(NearestQuery.of(field, search, deadline)));
+        search.using(), search.share(), field -> NearestQuery.of(field, search, deadline));
   }
 
   private CompletionStage<List<ScoredPoint>> search(

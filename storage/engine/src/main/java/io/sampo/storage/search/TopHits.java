@@ -4,11 +4,14 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.storage.vector.SimilarityToScoreConverter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the top {@code limit} rows in a min-heap. Scores tie if clients see them as equal, and
@@ -305,5 +308,20 @@ final class TopHits {
       down();
     }
     size = all;
+  }
+
+  /** Sorts the hits, and returns those that beat the threshold with the scores that clients see. */
+  List<ScoredPoint> toPoints(@Nullable Float threshold) {
+    memory.grow(size * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
+    var points = new ArrayList<ScoredPoint>(size);
+    sort();
+    for (int i = 0; i < size; i++) {
+      float score = SimilarityToScoreConverter.displayed(scale, scores[i]);
+      if (threshold == null || SimilarityToScoreConverter.beats(scale, score, threshold)) {
+        var id = view(i).returnedId(rows[i]);
+        points.add(new ScoredPoint(id, view(i).version(rows[i]), score, null, null, null, null));
+      }
+    }
+    return points;
   }
 }

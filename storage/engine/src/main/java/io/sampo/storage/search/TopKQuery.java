@@ -5,6 +5,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A top-k query that {@link ParallelTopKSearch} runs on all segments of a shard. */
 interface TopKQuery {
@@ -23,9 +24,6 @@ interface TopKQuery {
   /** Returns a search strategy for each segment that may contain hits. */
   List<SegmentSearchStrategy> searchers(List<SegmentView> views);
 
-  /** Converts an internal score to the score that clients see. */
-  float displayed(float score);
-
-  /** Returns true if a client-facing score passes the score threshold. */
-  boolean accepts(float displayed);
+  /** Returns the score that a hit must beat, as clients see scores. */
+  @Nullable Float scoreThreshold();
 }

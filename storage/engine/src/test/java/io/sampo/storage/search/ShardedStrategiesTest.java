@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,11 +54,10 @@ class ShardedStrategiesTest {
   private final List<StrategyShard> shards = new ArrayList<>();
 
   /** A search under a policy of the planner. */
-  private record ForcedQuery(TopKQuery query, NearestQuery nearest, PlanOption.Policy policy)
-      implements TopKQuery {
+  private record ForcedQuery(NearestQuery query, PlanOption.Policy policy) implements TopKQuery {
     @Override
     public List<SegmentSearchStrategy> searchers(List<SegmentView> views) {
-      return SearchPlan.of(views, nearest, policy);
+      return SearchPlan.of(views, query, policy);
     }
 
     @Override
@@ -86,13 +86,8 @@ class ShardedStrategiesTest {
     }
 
     @Override
-    public float displayed(float score) {
-      return query.displayed(score);
-    }
-
-    @Override
-    public boolean accepts(float displayed) {
-      return query.accepts(displayed);
+    public @Nullable Float scoreThreshold() {
+      return query.scoreThreshold();
     }
   }
 
@@ -219,7 +214,7 @@ class ShardedStrategiesTest {
       var view = shard.view();
       var nearest =
           NearestQuery.of(view.schema().require(shard.vectorName()), request, EngineHarness.LATE);
-      var query = new ForcedQuery(new NearestTopKQuery(nearest), nearest, policy);
+      var query = new ForcedQuery(nearest, policy);
       return JointSearch.submit(
           new ParallelTopKSearch(view::seen, query, new ShardIoUsageMeter()), share, executor, 1);
     }

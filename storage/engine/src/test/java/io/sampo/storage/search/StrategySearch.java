@@ -39,20 +39,19 @@ record StrategySearch(
 
   Result run(Probe probe, @Nullable Float threshold) {
     var views = shard.view().seen();
-    var query = new NearestTopKQuery(query(probe, threshold));
-    var strategies = SearchPlan.of(views, query.query(), policy);
+    var query = query(probe, threshold);
+    var strategies = SearchPlan.of(views, query, policy);
     var hits = new TopHits(views, probe.limit(), query.scale(), query.minScore());
     try (var tally = new ShardIoUsageMeter().tally()) {
       SegmentSearchTask.of(strategies)
           .forEach(task -> task.searcher().search(task.from(), task.to(), hits, tally));
       strategies.forEach(strategy -> strategy.finish(hits, tally));
     }
-    hits.sort();
     var ids = new ArrayList<Integer>();
     var scores = new ArrayList<Float>();
-    for (int i = 0; i < hits.size() && query.accepts(query.displayed(hits.score(i))); i++) {
-      ids.add(RecallHarness.number(hits.view(i).id(hits.row(i))));
-      scores.add(query.displayed(hits.score(i)));
+    for (var hit : hits.toPoints(threshold)) {
+      ids.add(RecallHarness.number(hit.id()));
+      scores.add(hit.score());
     }
     var recorder = new ProfileRecorder("test", new PeerId(1), ProfileStep.Level.DETAILED);
     strategies
