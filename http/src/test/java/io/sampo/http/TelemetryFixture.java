@@ -224,6 +224,7 @@ public final class TelemetryFixture {
             true,
             null,
             null,
+            null,
             null),
         HnswConfig.UNSET,
         OptimizersConfig.UNSET,

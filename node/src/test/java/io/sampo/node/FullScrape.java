@@ -72,7 +72,7 @@ final class FullScrape {
     registry.beforeEach(new NodeMetrics(registry.instruments())::refresh);
     var _ = new TraceMetrics(registry.instruments());
     new MemoryMetrics(registry.instruments(), MemoryBudget.unlimited()).refresh();
-    new InferenceMetrics(registry.instruments()).register("local");
+    var _ = new InferenceMetrics(registry.instruments(), "local");
     var process = new ProcessTelemetry(ONE, ONE, ONE, ONE, ONE, ONE, ONE);
     return NodeMetricsRenderer.of(view, process, names, false, "")
         + registry.text(
@@ -127,7 +127,8 @@ final class FullScrape {
     var vectors =
         new VectorsConfig(false, new TreeMap<>(Map.of("v", VectorParams.of(1, Distance.DOT))));
     var params =
-        new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null);
+        new CollectionParams(
+            vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null);
     var config =
         new CollectionConfig(
             params,

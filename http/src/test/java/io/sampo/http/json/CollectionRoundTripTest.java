@@ -202,6 +202,7 @@ class CollectionRoundTripTest {
             true,
             given.payloadMemory(),
             null,
+            null,
             null);
     var config =
         new CollectionConfig(

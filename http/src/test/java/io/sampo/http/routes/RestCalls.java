@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.storage.model.ProfileStep;
@@ -35,6 +36,7 @@ final class RestCalls {
   }
 
   static RequestContext context(Rights rights, RequestHeaders headers) {
-    return new RequestContext(rights, headers, Reservation.UNLIMITED, null, ProfileStep.NONE, null);
+    return new RequestContext(
+        rights, headers, Reservation.UNLIMITED, null, ProfileStep.NONE, null, Place.NONE);
   }
 }

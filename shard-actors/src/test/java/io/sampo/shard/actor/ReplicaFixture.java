@@ -114,7 +114,7 @@ public final class ReplicaFixture {
   public static CollectionConfig config() {
     return new CollectionConfig(
         new CollectionParams(
-            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,

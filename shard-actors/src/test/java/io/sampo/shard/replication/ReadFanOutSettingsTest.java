@@ -23,6 +23,7 @@ class ReadFanOutSettingsTest {
             true,
             null,
             null,
+            null,
             null);
 
     assertThat(1 + ReadFanOutSettings.of(params).more()).isGreaterThan(1);

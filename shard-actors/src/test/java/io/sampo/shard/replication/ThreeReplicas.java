@@ -53,6 +53,7 @@ final class ThreeReplicas implements ReplicaMetadataView {
             true,
             null,
             null,
+            null,
             null);
     last = new Agreement(1, shard(states));
   }

@@ -67,6 +67,7 @@ class ReplicaFileCopierTest {
               true,
               null,
               null,
+              null,
               null),
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,

@@ -179,7 +179,13 @@ class ActorChaosTest {
     // The caller gets no response if its peer is restarted, so the catalog tells the outcome.
     Runnable start =
         () -> {
-          var _ = peers.getFirst().node().snapshots().backups().restore(backup.name(), List.of());
+          var _ =
+              peers
+                  .getFirst()
+                  .node()
+                  .snapshots()
+                  .backups()
+                  .restore(backup.name(), List.of(), null, _ -> {});
           await(() ->
               peers.stream()
                   .noneMatch(peer -> Objects.equals(BackupsTest.entry(peer).restore(), earlier)));

@@ -64,7 +64,7 @@ class ArchiveClockTest extends ArchiveFixture {
 
   private void assertLatestIsPresent(TestNode node) {
     var name = "r" + ++restores;
-    get(archives(node).restore("c", "latest", name));
+    get(archives(node).restore("c", "latest", name, _ -> {}));
     assertThat(points(node, name)).isEqualTo(points(node, "c"));
   }
 
@@ -149,10 +149,10 @@ class ArchiveClockTest extends ArchiveFixture {
     wall.setError(YEAR);
     var node = start(1, first.port(), ResidencySettings.UNLIMITED);
     // The rounds of another archive, which the restore creates, show that the upkeep has run.
-    get(archives(node).restore("c", "latest", "witness"));
+    get(archives(node).restore("c", "latest", "witness", _ -> {}));
     var until = wall.instant().plus(TestNode.ARCHIVE_INTERVAL.multipliedBy(30));
     Polling.await(() ->
-        get(archives(node).list()).stream()
+        get(archives(node).list(_ -> {})).stream()
             .flatMap(archive -> archive.ranges().stream())
             .anyMatch(range -> range.to().isAfter(until)));
     assertRestores(node, before);

@@ -54,7 +54,7 @@ class ArchiveCopyTest extends ArchiveFixture {
       assertRestores(node, before);
       assertRestores(node, state(node));
       assertRestores(copy, state(copy));
-      get(archives(node).restore("c", "latest", "last"));
+      get(archives(node).restore("c", "latest", "last", _ -> {}));
       assertThat(points(node, "last")).isEqualTo(points(node, "c"));
 
       switchOff(copy);

@@ -82,16 +82,16 @@ class ArchiveCostTest extends ArchiveFixture {
     var node = start(1);
     node.create(1, 1, null);
     archive(node, 3600);
-    var other = TestNode.get(archives(node).list()).getFirst().id();
+    var other = TestNode.get(archives(node).list(_ -> {})).getFirst().id();
     stopPeers();
     node = start(2); // another cluster, which leaves the first archive alone
     node.create(1, 1, null);
     archive(node, 3600);
     awaitArchived(node);
-    var own = TestNode.get(archives(node).list()).getLast().id();
+    var own = TestNode.get(archives(node).list(_ -> {})).getLast().id();
     int before = bucket.listed().size();
 
-    TestNode.get(archives(node).restore(own.toString(), "latest", "copy"));
+    TestNode.get(archives(node).restore(own.toString(), "latest", "copy", _ -> {}));
 
     assertThat(bucket.listed().stream().skip(before))
         .filteredOn(prefix -> prefix.contains(other.toString()))

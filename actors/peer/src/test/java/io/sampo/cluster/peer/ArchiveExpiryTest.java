@@ -211,18 +211,18 @@ class ArchiveExpiryTest extends ArchiveFixture {
     write(node, "c", 0, 10, 2);
     awaitArchived(node);
     clockOffsetMillis.addAndGet(Duration.ofMinutes(61).toMillis());
-    Polling.await(() -> get(backups.list()).size() == 2);
+    Polling.await(() -> get(backups.list(_ -> {})).size() == 2);
     awaitArchived(node);
     clockOffsetMillis.addAndGet(Duration.ofMinutes(30).toMillis());
     delete(node, 3);
     var retained = state(node);
     awaitArchived(node);
     assertThat(ranges(node).getFirst().from().toEpochMilli()).isEqualTo(firstMoment);
-    var oldest = get(backups.list()).getFirst().name();
+    var oldest = get(backups.list(_ -> {})).getFirst().name();
 
     clockOffsetMillis.addAndGet(Duration.ofMinutes(40).toMillis());
-    Polling.await(
-        () -> get(backups.list()).stream().noneMatch(backup -> backup.name().equals(oldest)));
+    Polling.await(() ->
+        get(backups.list(_ -> {})).stream().noneMatch(backup -> backup.name().equals(oldest)));
 
     assertThat(ranges(node).getFirst().from().toEpochMilli())
         .isBetween(firstMoment + 1, retained.millis());
@@ -231,7 +231,7 @@ class ArchiveExpiryTest extends ArchiveFixture {
     get(node.node().collections().delete("c", null));
     get(node.node().collections().delete("r1", null));
     Polling.await(() ->
-        get(archives(node).list()).stream()
+        get(archives(node).list(_ -> {})).stream()
             .flatMap(archive -> archive.ranges().stream())
             .allMatch(range -> range.endReason() != null));
     Polling.await(() -> {

@@ -160,7 +160,7 @@ abstract class ArchiveFixture {
   }
 
   static List<String> bases(TestNode node) {
-    return get(node.node().snapshots().backups().list()).stream()
+    return get(node.node().snapshots().backups().list(_ -> {})).stream()
         .filter(backup -> backup.collections().contains("c"))
         .map(BackupsApi.Backup::name)
         .toList();
@@ -225,7 +225,7 @@ abstract class ArchiveFixture {
   }
 
   static List<ArchivesApi.Range> ranges(TestNode peer) {
-    return get(archives(peer).list()).stream()
+    return get(archives(peer).list(_ -> {})).stream()
         .filter(archive -> archive.collection().equals("c"))
         .flatMap(archive -> archive.ranges().stream())
         .toList();
@@ -258,7 +258,9 @@ abstract class ArchiveFixture {
 
   void assertRestores(TestNode peer, State state) {
     var name = "r" + ++restores;
-    get(archives(peer).restore("c", Instant.ofEpochMilli(state.millis()).toString(), name));
+    get(
+        archives(peer)
+            .restore("c", Instant.ofEpochMilli(state.millis()).toString(), name, _ -> {}));
     assertThat(points(peer, name)).isEqualTo(state.points());
   }
 

@@ -58,7 +58,7 @@ class ArchiveOutageTest extends ArchiveFixture {
 
     configure(first, "sampo_changes", Map.of("retain_sec", 3600L));
     Polling.await(() -> hasError(first, "nearly full") || !ranges(first).isEmpty());
-    assertThat(get(first.node().snapshots().backups().list())).isEmpty();
+    assertThat(get(first.node().snapshots().backups().list(_ -> {}))).isEmpty();
 
     room.set(Long.MAX_VALUE);
     awaitArchived(first);

@@ -89,7 +89,7 @@ class ArchiveVectorsTest extends ArchiveFixture {
   /** Restores the present, and returns the ids of the points with vector {@code v}. */
   private List<Long> restoredWithVector(TestNode peer) {
     var name = "r" + ++restores;
-    get(archives(peer).restore("c", "latest", name));
+    get(archives(peer).restore("c", "latest", name, _ -> {}));
     var scroll =
         new PointRead.Scroll(
             null, 100, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL, null, null);

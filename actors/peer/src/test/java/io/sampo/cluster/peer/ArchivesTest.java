@@ -124,7 +124,7 @@ class ArchivesTest extends ArchiveFixture {
     }
 
     var fresh = start(7);
-    get(archives(fresh).restore(null, "latest", "again"));
+    get(archives(fresh).restore(null, "latest", "again", _ -> {}));
 
     int required = written.floorEntry(surviving.size() - 2).getValue();
     assertThat(points(fresh, "again"))
@@ -178,7 +178,7 @@ class ArchivesTest extends ArchiveFixture {
       throws IOException {
     var restores = node.node().snapshots().restores();
     var release = occupy(node.node().parts.executors.backups());
-    var call = archives(node).restore("c", "latest", "r");
+    var call = archives(node).restore("c", "latest", "r", _ -> {});
     try {
       Polling.await(() -> !restores.list().isEmpty());
       Files.move(chunk, aside);
@@ -228,7 +228,7 @@ class ArchivesTest extends ArchiveFixture {
 
     for (var peer : peers) {
       assertRestores(peer, before);
-      get(archives(peer).restore("c", "latest", "latest" + peer.id()));
+      get(archives(peer).restore("c", "latest", "latest" + peer.id(), _ -> {}));
       assertThat(points(peer, "latest" + peer.id())).isEqualTo(last);
     }
   }

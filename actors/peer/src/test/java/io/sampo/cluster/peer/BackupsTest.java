@@ -432,11 +432,15 @@ class BackupsTest {
   }
 
   static List<Backup> backups(TestNode peer) {
-    return TestNode.get(peer.node().snapshots().backups().list());
+    return TestNode.get(peer.node().snapshots().backups().list(_ -> {}));
   }
 
   static void restore(TestNode peer, Backup backup, String... collections) {
-    TestNode.get(peer.node().snapshots().backups().restore(backup.name(), List.of(collections)));
+    TestNode.get(
+        peer.node()
+            .snapshots()
+            .backups()
+            .restore(backup.name(), List.of(collections), null, _ -> {}));
   }
 
   /** Lists the replica snapshot folders that the peer retains for other peers. */

@@ -12,6 +12,7 @@ import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.RequestContext;
@@ -193,7 +194,13 @@ class ChangesTest {
 
   private RequestContext context() {
     return new RequestContext(
-        rights, RequestHeaders.NONE, Reservation.UNLIMITED, null, ProfileStep.NONE, null);
+        rights,
+        RequestHeaders.NONE,
+        Reservation.UNLIMITED,
+        null,
+        ProfileStep.NONE,
+        null,
+        Place.NONE);
   }
 
   private ChangesApi.Page apply(ChangesApi.Page page) {
@@ -369,7 +376,7 @@ class ChangesTest {
     cursor = good;
 
     var backup = get(peer.node().snapshots().backups().create(List.of("c")));
-    get(peer.node().snapshots().backups().restore(backup.name(), List.of()));
+    get(peer.node().snapshots().backups().restore(backup.name(), List.of(), null, _ -> {}));
     assertRejected("Gone: the content of shard 0 was replaced");
     cursor = null;
     drain();
@@ -571,7 +578,8 @@ class ChangesTest {
     start(2, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
     create(1, 2, null);
     var archives = first.node().snapshots().archives();
-    Polling.await(() -> get(archives.list()).stream().anyMatch(one -> !one.ranges().isEmpty()));
+    Polling.await(
+        () -> get(archives.list(_ -> {})).stream().anyMatch(one -> !one.ranges().isEmpty()));
     for (int round = 0; round < 20; round++) {
       var delete = new UpdateRequest.Delete(new PointSelector.Ids(ids(1000, 1001)), null);
       get(
@@ -585,7 +593,7 @@ class ChangesTest {
     Polling.await(() -> Instant.now().isAfter(moment.plusMillis(1)));
     upsert(20, 21, null);
 
-    get(archives.restore("c", moment.toString(), "r"));
+    get(archives.restore("c", moment.toString(), "r", _ -> {}));
 
     assertThat(BackupsTest.points(first, "r")).hasSize(20);
   }

@@ -143,7 +143,8 @@ class DamageFailoverTest {
         PayloadSelector.ALL,
         VectorSelector.NONE,
         null,
-        null);
+        null,
+        false);
   }
 
   private static long countOfAnn(int peer) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.points.FacetRequest;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.MatrixRequest;
@@ -154,7 +155,13 @@ class FairReadsTest {
     var rights = new Rights.PerCollection(Map.of("c", Rights.Level.READ), Map.of("c", Set.of(KEY)));
     var context =
         new RequestContext(
-            rights, RequestHeaders.NONE, Reservation.UNLIMITED, null, ProfileStep.NONE, null);
+            rights,
+            RequestHeaders.NONE,
+            Reservation.UNLIMITED,
+            null,
+            ProfileStep.NONE,
+            null,
+            Place.NONE);
 
     for (var peer : peers) {
       assertThat(get(peer.node().points().read("c", query(null), context.beginRead(null, null))))
@@ -209,7 +216,8 @@ class FairReadsTest {
         PayloadSelector.ALL,
         VectorSelector.NONE,
         null,
-        selector);
+        selector,
+        false);
   }
 
   private static VectorValue vector(long x) {

@@ -70,7 +70,7 @@ class IncarnationsTest {
     stop(3);
     execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(3).id()));
     Polling.await(() -> !peer(1).node().metadataPlane().peers().allows(PeerUse.CALL, peer(3).id()));
-    get(backups.restore(backup.name(), List.of()));
+    get(backups.restore(backup.name(), List.of(), null, _ -> {}));
 
     restart(3);
 
@@ -87,7 +87,7 @@ class IncarnationsTest {
     stop(3);
     upsert(1, 100, 101);
     awaitState(3, ReplicaState.DEAD);
-    get(backups.restore(backup.name(), List.of()));
+    get(backups.restore(backup.name(), List.of(), null, _ -> {}));
 
     restart(3);
 
@@ -136,7 +136,7 @@ class IncarnationsTest {
     restart(3);
     Polling.await(() -> replicas(1).getLast().status().matches("open|set_aside"));
 
-    get(backups.restore(backup.name(), List.of()));
+    get(backups.restore(backup.name(), List.of(), null, _ -> {}));
     restart(2);
 
     awaitPoints(100);

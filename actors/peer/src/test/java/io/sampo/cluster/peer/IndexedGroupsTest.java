@@ -249,7 +249,8 @@ class IndexedGroupsTest {
         PayloadSelector.NONE,
         VectorSelector.NONE,
         null,
-        null);
+        null,
+        false);
   }
 
   private static List<Group> groups(QueryRequest query, String path, int size) {

@@ -254,7 +254,7 @@ class LocalNodeTest {
     stopAndRemove("collections", "journal");
     startNode();
 
-    await(node().snapshots().backups().restore(backup.name(), List.of()));
+    await(node().snapshots().backups().restore(backup.name(), List.of(), null, _ -> {}));
 
     assertThat(count(null)).isEqualTo(1);
   }
@@ -408,7 +408,8 @@ class LocalNodeTest {
             PayloadSelector.ALL,
             VectorSelector.NONE,
             null,
-            null);
+            null,
+            false);
     return await(node().points().read("c", query, ReadOptions.DEFAULT)).stream()
         .map(ScoredPoint::id)
         .map(LocalNodeTest::number)

@@ -382,7 +382,7 @@ class LocalSnapshotsTest {
             .metadata()
             .catalog()
             .await(_ -> backups.schedules().list().getFirst().lastBackup() != null, PATIENCE));
-    assertThat(await(backups.list())).isNotEmpty();
+    assertThat(await(backups.list(_ -> {}))).isNotEmpty();
   }
 
   @Test
@@ -703,7 +703,8 @@ class LocalSnapshotsTest {
     Files.move(root.resolve("files/0"), root.resolve("files/77"));
     await(node().collections().delete("c", null));
 
-    await(backups.restore(await(backups.list()).getFirst().name(), List.of()));
+    await(
+        backups.restore(await(backups.list(_ -> {})).getFirst().name(), List.of(), null, _ -> {}));
     await(backups.delete(name));
 
     assertThat(points("c")).isEqualTo(before);
@@ -744,11 +745,12 @@ class LocalSnapshotsTest {
         };
     for (var fault : faults) {
       Files.writeString(record, intact.replace(fault[0], fault[1]));
-      assertBadInput(() -> await(backups.restore(backup.name(), List.of())), fault[2]);
+      assertBadInput(
+          () -> await(backups.restore(backup.name(), List.of(), null, _ -> {})), fault[2]);
     }
 
     assertThat(node().collections().list()).isEmpty();
-    assertThat(await(backups.list())).isEmpty();
+    assertThat(await(backups.list(_ -> {}))).isEmpty();
     await(backups.delete(backup.name()));
     assertThat(record).doesNotExist();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.AliasAction;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
@@ -122,7 +123,8 @@ class PagedReadsTest {
     return new ReadOptions(
         null,
         timeout,
-        new RequestContext(Rights.ALL, RequestHeaders.NONE, memory, null, ProfileStep.NONE, null));
+        new RequestContext(
+            Rights.ALL, RequestHeaders.NONE, memory, null, ProfileStep.NONE, null, Place.NONE));
   }
 
   private static QueryRequest query(
@@ -144,7 +146,8 @@ class PagedReadsTest {
         payload,
         VectorSelector.NONE,
         lookup,
-        null);
+        null,
+        false);
   }
 
   private static QueryRequest nearest(int limit, PayloadSelector payload) {

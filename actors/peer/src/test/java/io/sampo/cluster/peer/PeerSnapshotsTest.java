@@ -255,7 +255,7 @@ class PeerSnapshotsTest {
 
     BackupsTest.backup(peer(2));
     stop(2);
-    assertThatThrownBy(() -> get(backups.restore("latest", List.of("c"))))
+    assertThatThrownBy(() -> get(backups.restore("latest", List.of("c"), null, _ -> {})))
         .hasMessageContainingAll("Service unavailable", "Peer 2", "Name the backup");
   }
 
@@ -272,7 +272,7 @@ class PeerSnapshotsTest {
             .anyMatch(schedule -> schedule.lastBackup() != null || schedule.lastError() != null));
 
     assertThat(backups.schedules().list().getFirst().lastError()).isNull();
-    assertThat(get(backups.list()).getFirst().collections()).containsExactly("c");
+    assertThat(get(backups.list(_ -> {})).getFirst().collections()).containsExactly("c");
     assertThat(peer(1).node().upkeep().listIssues().toString())
         .contains("collection part lacks shards");
     get(peer(1).node().snapshots().restores().abort("part", null));

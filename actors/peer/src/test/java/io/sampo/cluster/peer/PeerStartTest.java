@@ -337,7 +337,7 @@ class PeerStartTest {
             .node()
             .snapshots()
             .backups()
-            .restore(backup.name(), List.of()));
+            .restore(backup.name(), List.of(), null, _ -> {}));
     stop(2);
 
     start(1, plain(1));

@@ -4,6 +4,7 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
@@ -48,7 +49,8 @@ class PeerWarmupTest {
           PayloadSelector.ALL,
           VectorSelector.NONE,
           null,
-          null);
+          null,
+          false);
 
   private final List<TestNode> peers = new ArrayList<>();
 
@@ -74,7 +76,13 @@ class PeerWarmupTest {
       var recorder = new ProfileRecorder("test", peer.id(), ProfileStep.Level.EXPLAINED);
       var context =
           new RequestContext(
-              Rights.ALL, RequestHeaders.NONE, Reservation.UNLIMITED, null, recorder.root(), null);
+              Rights.ALL,
+              RequestHeaders.NONE,
+              Reservation.UNLIMITED,
+              null,
+              recorder.root(),
+              null,
+              Place.NONE);
       assertThat(get(warmup.read("c", QUERY, new ReadOptions(null, null, context)))).hasSize(5);
       var steps = recorder.snapshot().root().all();
       assertThat(steps).map(Profile.Step::peer).containsOnly(peer.id());

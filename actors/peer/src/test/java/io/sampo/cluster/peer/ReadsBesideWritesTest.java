@@ -157,7 +157,8 @@ class ReadsBesideWritesTest {
         PayloadSelector.ALL,
         VectorSelector.NONE,
         null,
-        null);
+        null,
+        false);
   }
 
   private static List<PointRecord> records(List<ScoredPoint> hits) {

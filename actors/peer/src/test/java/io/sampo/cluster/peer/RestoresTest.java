@@ -136,7 +136,7 @@ class RestoresTest {
     for (int i = 0; i < downloads.getCorePoolSize(); i++) {
       var _ = downloads.submit(() -> release.get());
     }
-    var call = peer.node().snapshots().backups().restore(backup.name(), List.of());
+    var call = peer.node().snapshots().backups().restore(backup.name(), List.of(), null, _ -> {});
     Polling.await(() ->
         peers.stream().noneMatch(each -> each.node().snapshots().restores().list().isEmpty()));
     return call;

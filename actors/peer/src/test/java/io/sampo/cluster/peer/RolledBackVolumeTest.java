@@ -154,7 +154,7 @@ class RolledBackVolumeTest {
     Polling.await(() -> count("c", KEY) == 0);
     assertThat(kept).exists();
 
-    get(backups.restore(backup.name(), List.of()));
+    get(backups.restore(backup.name(), List.of(), null, _ -> {}));
     awaitWhole(KEY);
     Polling.await(() -> !Files.exists(kept));
   }
@@ -164,13 +164,13 @@ class RolledBackVolumeTest {
     var backups = peer(1).node().snapshots().backups();
     var backup = get(backups.create(List.of()));
     copyVolume(3);
-    get(backups.restore(backup.name(), List.of()));
+    get(backups.restore(backup.name(), List.of(), null, _ -> {}));
     awaitReport(3, entry().replica(shard(KEY)));
 
     rollBack(3);
     awaitRolledBack("c", KEY);
 
-    get(backups.restore(backup.name(), List.of()));
+    get(backups.restore(backup.name(), List.of(), null, _ -> {}));
     awaitWhole(KEY);
   }
 

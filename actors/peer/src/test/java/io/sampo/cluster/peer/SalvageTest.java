@@ -142,7 +142,10 @@ class SalvageTest {
     var backups = peer(1).node().snapshots().backups();
     get(
         backups.restore(
-            get(backups.create(List.of())).name(), List.of())); // so no WAL has the points
+            get(backups.create(List.of())).name(),
+            List.of(),
+            null,
+            _ -> {})); // so no WAL has the points
     awaitWhole();
     stopAll();
     zero(2, VECTORS, 0);

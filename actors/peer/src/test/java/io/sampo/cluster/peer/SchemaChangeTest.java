@@ -159,7 +159,7 @@ class SchemaChangeTest {
     deleteImage(peer);
     createImage(peer);
 
-    get(backups.restore(backup, List.of("c")));
+    get(backups.restore(backup, List.of("c"), null, _ -> {}));
 
     assertThat(storedPoints(peer)).hasSize(20).allMatch(SchemaChangeTest::hasImage);
     peers.stopLast();

@@ -7,6 +7,7 @@ import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.PointRead;
@@ -153,7 +154,8 @@ class ShardedSearchTest {
         PayloadSelector.ALL,
         VectorSelector.NONE,
         null,
-        null);
+        null,
+        false);
   }
 
   private static <R> R read(PointRead<R> request, ReadOptions options) {
@@ -191,7 +193,13 @@ class ShardedSearchTest {
     var recorder = new ProfileRecorder("test", PEERS.getFirst().id(), ProfileStep.Level.DETAILED);
     var context =
         new RequestContext(
-            Rights.ALL, RequestHeaders.NONE, Reservation.UNLIMITED, null, recorder.root(), null);
+            Rights.ALL,
+            RequestHeaders.NONE,
+            Reservation.UNLIMITED,
+            null,
+            recorder.root(),
+            null,
+            Place.NONE);
     assertNearest(
         read(query(List.of(), at, limit, 0), new ReadOptions(null, null, context)), at, limit, 0);
     return recorder.snapshot().root().all();

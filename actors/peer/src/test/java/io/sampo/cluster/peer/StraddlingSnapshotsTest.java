@@ -265,7 +265,7 @@ class StraddlingSnapshotsTest {
   }
 
   private void restoreBackup() {
-    get(peer(1).node().snapshots().backups().restore(backup, List.of()));
+    get(peer(1).node().snapshots().backups().restore(backup, List.of(), null, _ -> {}));
   }
 
   private void awaitReport(int id, ShardKey key) {

@@ -219,7 +219,8 @@ final class VerifyingPointWriter {
         PayloadSelector.NONE,
         VectorSelector.NONE,
         null,
-        keys);
+        keys,
+        false);
   }
 
   private static long number(PointId id) {

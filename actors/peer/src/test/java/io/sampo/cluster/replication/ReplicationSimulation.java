@@ -159,6 +159,7 @@ final class ReplicationSimulation {
             true,
             null,
             null,
+            null,
             null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,

@@ -89,7 +89,8 @@ public final class LegacySearchReader {
         PayloadVectorSelectorReader.payload(fields, PayloadSelector.NONE),
         PayloadVectorSelectorReader.vectors(fields),
         fields.optional("lookup_from", QueryReader::lookup),
-        QueryReader.shardKey(fields));
+        QueryReader.shardKey(fields),
+        false);
   }
 
   static NamedVector vector(JsonObjectAccessor fields, FieldValidationContext at) {

@@ -70,6 +70,7 @@ public final class QdrantJsonReader implements QdrantJson {
             requireNonNullElse(given.onDiskPayload(), true),
             given.payloadMemory(),
             given.idTracker(),
+            null,
             null),
         given.hnsw().over(HnswConfig.DEFAULTS),
         given.optimizers().over(OptimizersConfig.DEFAULTS),

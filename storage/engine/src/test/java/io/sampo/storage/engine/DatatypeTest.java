@@ -66,7 +66,7 @@ class DatatypeTest {
     "TURBO16, DOT"
   })
   void scoresAreThoseOfTheVectorsThatAreGivenBack(Datatype datatype, Distance distance) {
-    var hnsw = new HnswConfig(null, 32L, null, null, null, null, null, null);
+    var hnsw = new HnswConfig(null, 32L, null, null, null, null, null, null, null, null);
     var params = new VectorParams(DIMENSIONS, distance, hnsw, null, null, null, datatype, false);
     var config = EngineHarness.config(VectorsConfig.unnamed(params), SOON);
     try (var rig = new EngineHarness(folder, config, LocalDisk.INSTANCE, 1 << 20)) {

@@ -57,7 +57,7 @@ public final class EngineHarness implements AutoCloseable {
 
   /** A graph that is quick to build, for tests that need an indexed segment but no graph search. */
   public static final HnswConfig CHEAP_GRAPH =
-      new HnswConfig(null, 8L, null, null, null, null, null, null);
+      new HnswConfig(null, 8L, null, null, null, null, null, null, null, null);
 
   private static final Executor HERE = Runnable::run;
 
@@ -138,7 +138,7 @@ public final class EngineHarness implements AutoCloseable {
       OptimizersConfig optimizers) {
     return new CollectionConfig(
         new CollectionParams(
-            vectors, sparseVectors, 1, null, 1, 1, null, null, true, null, null, null),
+            vectors, sparseVectors, 1, null, 1, 1, null, null, true, null, null, null, null),
         HnswConfig.DEFAULTS,
         optimizers,
         WalConfig.DEFAULTS,

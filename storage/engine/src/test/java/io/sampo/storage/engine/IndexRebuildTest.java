@@ -72,7 +72,7 @@ class IndexRebuildTest {
 
   @BeforeEach
   void buildAllIndexes() throws IOException {
-    var hnsw = new HnswConfig(4L, 8L, 1L, null, null, 4L, null, null);
+    var hnsw = new HnswConfig(4L, 8L, 1L, null, null, 4L, null, null, null, null);
     var scalar = new QuantizationConfig.Scalar(null, null, null);
     var vectors =
         Map.of(
@@ -308,7 +308,7 @@ class IndexRebuildTest {
     rig.engine().freeze(frozen, new byte[] {9}).toCompletableFuture().join();
 
     assertThat(copy).doesNotExist();
-    assertThat(ValidatedShardSnapshot.of(frozen).replicaState()).containsExactly(9);
+    assertThat(ShardSnapshotValidator.validate(frozen).replicaState()).containsExactly(9);
     assertRebuilt();
   }
 

@@ -49,7 +49,7 @@ class InterruptedBuildTest {
         EngineHarness.config(VectorsConfig.unnamed(VectorParams.of(32, Distance.DOT)), soon);
     return new CollectionConfig(
         plain.params(),
-        new HnswConfig(null, null, null, threads, null, null, null, null)
+        new HnswConfig(null, null, null, threads, null, null, null, null, null, null)
             .over(EngineHarness.CHEAP_GRAPH)
             .over(HnswConfig.DEFAULTS),
         soon,

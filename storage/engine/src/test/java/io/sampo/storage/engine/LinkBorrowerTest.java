@@ -374,7 +374,7 @@ class LinkBorrowerTest {
         new OptimizersConfig(null, null, null, null, null, 10L, null, null, hidesUnindexed);
     var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSION, Distance.EUCLID));
     var plain = EngineHarness.config(vectors, optimizers);
-    var hnsw = new HnswConfig(m, (long) EF, null, null, null, null, null, null);
+    var hnsw = new HnswConfig(m, (long) EF, null, null, null, null, null, null, null, null);
     return new CollectionConfig(
         plain.params(),
         hnsw.over(HnswConfig.DEFAULTS),

@@ -51,7 +51,8 @@ class OptimizerReportTest {
         EngineHarness.config(VectorsConfig.unnamed(VectorParams.of(8, Distance.DOT)), optimizers);
     return new CollectionConfig(
         plain.params(),
-        new HnswConfig(m, 20L, null, null, null, null, null, null).over(HnswConfig.DEFAULTS),
+        new HnswConfig(m, 20L, null, null, null, null, null, null, null, null)
+            .over(HnswConfig.DEFAULTS),
         plain.optimizers(),
         plain.wal(),
         null,

@@ -44,7 +44,7 @@ class PayloadUpdateTest {
         EngineHarness.config(
             VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
             new OptimizersConfig(null, null, null, null, null, 1L, null, null, null));
-    var hnsw = new HnswConfig(4L, 8L, null, null, null, payloadM, null, null);
+    var hnsw = new HnswConfig(4L, 8L, null, null, null, payloadM, null, null, null, null);
     return new CollectionConfig(
         plain.params(), hnsw, plain.optimizers(), plain.wal(), null, null, null, null);
   }

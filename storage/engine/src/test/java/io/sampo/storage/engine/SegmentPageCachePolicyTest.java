@@ -69,7 +69,8 @@ class SegmentPageCachePolicyTest {
     return new CollectionConfig(
         plain.params(),
         // No inline storage, so the graph is the same in every memory tier.
-        new HnswConfig(4L, 10L, null, null, null, null, false, graph).over(HnswConfig.DEFAULTS),
+        new HnswConfig(4L, 10L, null, null, null, null, false, graph, null, null)
+            .over(HnswConfig.DEFAULTS),
         soon,
         plain.wal(),
         null,
@@ -191,7 +192,19 @@ class SegmentPageCachePolicyTest {
     var params = all.params();
     return new CollectionConfig(
         new CollectionParams(
-            params.vectors(), Map.of(), 1, null, 1, 1, null, null, onDisk, payloads, null, null),
+            params.vectors(),
+            Map.of(),
+            1,
+            null,
+            1,
+            1,
+            null,
+            null,
+            onDisk,
+            payloads,
+            null,
+            null,
+            null),
         all.hnsw(),
         all.optimizers(),
         all.wal(),
@@ -265,6 +278,7 @@ class SegmentPageCachePolicyTest {
               true,
               null,
               Memory.COLD,
+              null,
               null);
       rig.engine()
           .configure(

@@ -82,7 +82,7 @@ class VerifiedRequestsTest {
   private static List<List<ScoredPoint>> found;
 
   private static EngineHarness open(String name) {
-    var hnsw = new HnswConfig(4L, 8L, 1L, null, null, 4L, null, null);
+    var hnsw = new HnswConfig(4L, 8L, 1L, null, null, 4L, null, null, null, null);
     var scalar = new QuantizationConfig.Scalar(null, null, null);
     var vectors =
         Map.of(

@@ -21,7 +21,7 @@ class BestFirstScanTest {
 
   @Test
   void readsFewPayloadsWhereverTheMatchesAreStored() {
-    var hnsw = new HnswConfig(4L, 16L, 10L, null, null, null, false, null);
+    var hnsw = new HnswConfig(4L, 16L, 10L, null, null, null, false, null, null, null);
     try (var shard = new PassageShard(folder, SIZE, hnsw, null)) {
       long all = measureBytes(shard, new Selection(Field.RANDOM, 0, 1, true));
 

@@ -93,7 +93,9 @@ class ExcludedExamplesTest {
     var plain =
         EngineHarness.config(
             VectorsConfig.unnamed(VectorParams.of(DIMENSION, Distance.COSINE)), optimizers);
-    var hnsw = new HnswConfig(8L, 32L, 10L, null, null, null, isInline, null).over(plain.hnsw());
+    var hnsw =
+        new HnswConfig(8L, 32L, 10L, null, null, null, isInline, null, null, null)
+            .over(plain.hnsw());
     return new CollectionConfig(
         plain.params(), hnsw, optimizers, plain.wal(), null, null, null, null);
   }

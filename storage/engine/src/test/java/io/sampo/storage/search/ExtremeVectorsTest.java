@@ -64,7 +64,9 @@ class ExtremeVectorsTest {
   })
   void otherPointsAreFoundAsWithoutIt(
       float number, Distance metric, VectorDistribution data, Layout layout) {
-    var hnsw = new HnswConfig(null, null, null, null, null, null, layout == Layout.INLINE, null);
+    var hnsw =
+        new HnswConfig(
+            null, null, null, null, null, null, layout == Layout.INLINE, null, null, null);
     var params =
         new VectorParams(64, metric, hnsw, null, null, null, null, layout == Layout.MULTIVECTOR);
     var values = RecallHarness.draw(data, params, POINTS, 20);

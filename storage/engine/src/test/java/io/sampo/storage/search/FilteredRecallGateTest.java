@@ -48,7 +48,9 @@ class FilteredRecallGateTest {
   }
 
   private void check(Variant variant, int size, long ef) {
-    var hnsw = new HnswConfig(null, ef, 10L, null, null, null, variant == Variant.INLINE, null);
+    var hnsw =
+        new HnswConfig(
+            null, ef, 10L, null, null, null, variant == Variant.INLINE, null, null, null);
     var quantization =
         variant == Variant.QUANTIZED ? new QuantizationConfig.Scalar(null, null, null) : null;
     var acorn = new SearchParams.Acorn(variant == Variant.ACORN, null);

@@ -67,7 +67,7 @@ class GroupedGraphTest {
     var config =
         EngineHarness.config(
             VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, Distance.COSINE)), SOON);
-    var hnsw = new HnswConfig(m, 48L, 10L, null, null, 16L, null, null);
+    var hnsw = new HnswConfig(m, 48L, 10L, null, null, 16L, null, null, null, null);
     return new EngineHarness(
         folder,
         new CollectionConfig(

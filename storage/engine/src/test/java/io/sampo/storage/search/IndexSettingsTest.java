@@ -133,7 +133,7 @@ class IndexSettingsTest {
   /** An upgrade changes the default layout in the same way. */
   @Test
   void aChangeOfTheLayoutWaitsWhileIndexingIsOff() {
-    var inline = new HnswConfig(null, null, null, null, null, null, true, null);
+    var inline = new HnswConfig(null, null, null, null, null, null, true, null, null, null);
     var compact = config(64, 10_000, HnswConfig.UNSET, null);
     var off = new OptimizersConfig(null, null, null, null, null, 0L, null, null, null);
     try (var shard = new EngineHarness(folder, config(64, 10_000, inline, null))) {

@@ -41,7 +41,8 @@ class IndexedOnlyTest {
         EngineHarness.config(VectorsConfig.unnamed(VectorParams.of(16, Distance.DOT)), soon);
     return new CollectionConfig(
         plain.params(),
-        new HnswConfig(null, null, 10L, null, null, null, null, null).over(HnswConfig.DEFAULTS),
+        new HnswConfig(null, null, 10L, null, null, null, null, null, null, null)
+            .over(HnswConfig.DEFAULTS),
         soon,
         plain.wal(),
         null,

@@ -108,7 +108,8 @@ class IndexedWalkTest {
       var m = 8L + random.nextInt(2);
       return new CollectionConfig(
           plain.params(),
-          new HnswConfig(m, 60L, 10L, null, null, null, null, null).over(HnswConfig.DEFAULTS),
+          new HnswConfig(m, 60L, 10L, null, null, null, null, null, null, null)
+              .over(HnswConfig.DEFAULTS),
           optimizers,
           plain.wal(),
           null,

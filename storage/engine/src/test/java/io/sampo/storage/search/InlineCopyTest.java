@@ -34,7 +34,7 @@ class InlineCopyTest {
 
   private RecallHarness indexed(
       VectorDistribution data, Distance metric, @Nullable Boolean inlineStorage) {
-    var hnsw = new HnswConfig(null, null, null, null, null, null, inlineStorage, null);
+    var hnsw = new HnswConfig(null, null, null, null, null, null, inlineStorage, null, null, null);
     var params = new VectorParams(128, metric, hnsw, null, null, null, null, false);
     var rig = new RecallHarness(folder, data, params, POINTS);
     rig.fill();

@@ -48,7 +48,7 @@ class MultiGraphTest {
   private final Random random = new Random(4);
 
   private EngineHarness rig(Distance distance, @Nullable Datatype datatype) {
-    var hnsw = new HnswConfig(null, 40L, 10L, null, null, null, null, null);
+    var hnsw = new HnswConfig(null, 40L, 10L, null, null, null, null, null, null, null);
     var params = new VectorParams(DIMENSIONS, distance, hnsw, null, null, null, datatype, true);
     var soon = new OptimizersConfig(null, null, 1L, null, null, 80L, null, null, null);
     return new EngineHarness(

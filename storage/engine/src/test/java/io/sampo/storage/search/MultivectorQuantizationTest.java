@@ -46,7 +46,7 @@ class MultivectorQuantizationTest {
   private static CollectionConfig config(
       Distance distance, QuantizationConfig.@Nullable Bits bits) {
     var quantization = bits == null ? null : new QuantizationConfig.Turbo(bits, null, null);
-    var hnsw = new HnswConfig(8L, 24L, 10L, null, null, null, null, null);
+    var hnsw = new HnswConfig(8L, 24L, 10L, null, null, null, null, null, null, null);
     return EngineHarness.config(
         VectorsConfig.unnamed(
             new VectorParams(DIMENSIONS, distance, hnsw, quantization, null, null, null, true)),

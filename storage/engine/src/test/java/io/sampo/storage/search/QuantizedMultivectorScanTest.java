@@ -43,7 +43,7 @@ class QuantizedMultivectorScanTest {
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
   private static final HnswConfig SCANS_ALWAYS =
-      new HnswConfig(4L, 8L, 1_000_000L, null, null, null, null, null);
+      new HnswConfig(4L, 8L, 1_000_000L, null, null, null, null, null, null, null);
 
   @TempDir Path folder;
 

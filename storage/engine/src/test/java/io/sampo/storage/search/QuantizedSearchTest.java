@@ -60,7 +60,7 @@ class QuantizedSearchTest {
       new OptimizersConfig(null, null, null, null, null, 80L, null, null, null);
 
   private static final HnswConfig GRAPHS_ALWAYS =
-      new HnswConfig(null, null, 10L, null, null, null, null, null);
+      new HnswConfig(null, null, 10L, null, null, null, null, null, null, null);
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
   /** An indexed shard that each test copies. Quantizing it reuses the links of its graph. */
@@ -323,7 +323,7 @@ class QuantizedSearchTest {
 
   @Test
   void codesBesideTheLinksServeForAllKinds() {
-    var inline = new HnswConfig(null, null, 10L, null, null, null, true, null);
+    var inline = new HnswConfig(null, null, 10L, null, null, null, true, null, null, null);
     rig.engine().configure(config(new QuantizationConfig.Binary(null, null, null, null), inline));
     rig.runBackground();
     var found = found(Filter.ALL, params(false, false, null));

@@ -118,7 +118,8 @@ public final class RecallHarness implements AutoCloseable {
     var optimizers =
         new OptimizersConfig(null, null, 1L, null, null, indexingKilobytes, null, null, null);
     var plain = EngineHarness.config(VectorsConfig.unnamed(params), optimizers);
-    var hnsw = new HnswConfig(null, 64L, 10L, null, null, null, null, null).over(plain.hnsw());
+    var hnsw =
+        new HnswConfig(null, 64L, 10L, null, null, null, null, null, null, null).over(plain.hnsw());
     return new CollectionConfig(
         plain.params(), hnsw, plain.optimizers(), plain.wal(), quantization, null, null, null);
   }

@@ -168,7 +168,8 @@ class RecurringFilterTest {
     var plain =
         EngineHarness.config(
             VectorsConfig.unnamed(VectorParams.of(DIMENSION, Distance.COSINE)), optimizers);
-    var hnsw = new HnswConfig(4L, 8L, null, null, null, null, null, null).over(plain.hnsw());
+    var hnsw =
+        new HnswConfig(4L, 8L, null, null, null, null, null, null, null, null).over(plain.hnsw());
     return new CollectionConfig(
         plain.params(), hnsw, optimizers, plain.wal(), null, null, null, null);
   }

@@ -202,6 +202,8 @@ final class StrategyShard implements AutoCloseable {
             null,
             has(Trait.PAYLOAD_M) ? 16L : null,
             has(Trait.INLINE_STORAGE) ? true : null,
+            null,
+            null,
             null);
     var rescoring =
         has(Trait.BY_SHARD)

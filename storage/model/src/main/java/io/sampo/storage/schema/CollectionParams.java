@@ -48,35 +48,6 @@ public record CollectionParams(
             : Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
   }
 
-  public CollectionParams(
-      VectorsConfig vectors,
-      Map<String, SparseVectorParams> sparseVectors,
-      int shardNumber,
-      @Nullable ShardingMethod shardingMethod,
-      int replicationFactor,
-      int writeConsistencyFactor,
-      @Nullable Integer readFanOutFactor,
-      @Nullable Long readFanOutDelayMs,
-      boolean onDiskPayload,
-      @Nullable Memory payloadMemory,
-      @Nullable Memory idTracker,
-      @Nullable Long createdMicros) {
-    this(
-        vectors,
-        sparseVectors,
-        shardNumber,
-        shardingMethod,
-        replicationFactor,
-        writeConsistencyFactor,
-        readFanOutFactor,
-        readFanOutDelayMs,
-        onDiskPayload,
-        payloadMemory,
-        idTracker,
-        createdMicros,
-        null);
-  }
-
   /** Returns true if the collection has one replica only because its cluster had one peer. */
   public boolean awaitsSecondPeer() {
     return factorSource == FactorSource.DEFAULT && replicationFactor < DEFAULT_FACTOR;

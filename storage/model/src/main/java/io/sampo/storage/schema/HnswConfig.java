@@ -27,35 +27,13 @@ public record HnswConfig(
     @Nullable Effort indexingEffort) {
 
   public static final HnswConfig UNSET =
-      new HnswConfig(null, null, null, null, null, null, null, null);
+      new HnswConfig(null, null, null, null, null, null, null, null, null, null);
 
   public static final HnswConfig DEFAULTS =
-      new HnswConfig(16L, 100L, 10_000L, 0L, false, null, null, null);
+      new HnswConfig(16L, 100L, 10_000L, 0L, false, null, null, null, null, null);
 
   /** Minimum dimension at which {@code inline_storage} takes effect without quantization. */
   public static final int MIN_INLINE_DIMENSION = 64;
-
-  public HnswConfig(
-      @Nullable Long m,
-      @Nullable Long efConstruct,
-      @Nullable Long fullScanThreshold,
-      @Nullable Long maxIndexingThreads,
-      @Nullable Boolean onDisk,
-      @Nullable Long payloadM,
-      @Nullable Boolean inlineStorage,
-      @Nullable Memory memory) {
-    this(
-        m,
-        efConstruct,
-        fullScanThreshold,
-        maxIndexingThreads,
-        onDisk,
-        payloadM,
-        inlineStorage,
-        memory,
-        null,
-        null);
-  }
 
   /** Returns this configuration with unset fields taken from {@code base}. */
   public HnswConfig over(HnswConfig base) {

@@ -12,7 +12,7 @@ class ConfigWarningsTest {
       new QuantizationConfig.Binary(null, null, null, null);
 
   private static HnswConfig inline(@Nullable Boolean inline) {
-    return new HnswConfig(null, null, null, null, null, null, inline, null);
+    return new HnswConfig(null, null, null, null, null, null, inline, null, null, null);
   }
 
   /** Returns the warnings for a collection with {@code inline_storage: true} and one vector. */
@@ -34,7 +34,7 @@ class ConfigWarningsTest {
     return ConfigWarnings.of(
         new CollectionConfig(
             new CollectionParams(
-                vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
+                vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null),
             hnsw,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,
@@ -67,7 +67,7 @@ class ConfigWarningsTest {
 
   @Test
   void warnsOfQuantizationWithoutAGraph() {
-    var noGraph = new HnswConfig(0L, null, null, null, null, null, null, null);
+    var noGraph = new HnswConfig(0L, null, null, null, null, null, null, null, null, null);
     var vector = new VectorParams(64, Distance.DOT, noGraph, BINARY, null, null, null, true);
     assertThat(warnings(VectorsConfig.unnamed(vector), HnswConfig.DEFAULTS, null))
         .singleElement()

@@ -49,12 +49,10 @@ public interface ArchivesApi {
   /** The outcome of a restore of {@code collection} under the new name {@code as}. */
   record Restored(String collection, Instant at, String as) {}
 
-  /** Lists the archives by collection name, including those of deleted collections. */
-  default CompletionStage<List<Archive>> list() {
-    return list(_ -> {});
-  }
-
-  /** Does the same, and warns of missing peers. */
+  /**
+   * Lists the archives by collection name, including those of deleted collections. Warns of missing
+   * peers.
+   */
   CompletionStage<List<Archive>> list(Consumer<String> warnings);
 
   /** Describes every collection with {@code sampo_changes}, without a request to the store. */
@@ -65,15 +63,11 @@ public interface ArchivesApi {
 
   /**
    * Creates a collection with what another one held at a moment. An error leaves nothing behind.
+   * Warns of each placement of a shard key that cannot be kept.
    *
    * @param source a collection, an alias or the id of an archive; optional if there is only one
    * @param at a time as a person has typed it
    */
-  default CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
-    return restore(source, at, name, _ -> {});
-  }
-
-  /** Does the same, and warns of each placement of a shard key that cannot be kept. */
   CompletionStage<Restored> restore(
       @Nullable String source, String at, String name, Consumer<String> warnings);
 

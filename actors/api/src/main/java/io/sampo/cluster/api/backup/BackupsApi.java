@@ -70,27 +70,15 @@ public interface BackupsApi {
    */
   CompletionStage<Backup> create(List<String> collections);
 
-  /** Lists all backups, oldest first. */
-  default CompletionStage<List<Backup>> list() {
-    return list(_ -> {});
-  }
-
-  /** Does the same, and warns of missing peers, and of damaged descriptors. */
+  /** Lists all backups, oldest first. Warns of missing peers, and of damaged descriptors. */
   CompletionStage<List<Backup>> list(Consumer<String> warnings);
 
   /**
    * Restores collections from a backup, creating missing ones with their original replication
-   * factor. A corrupt or incompatible backup is rejected before anything changes.
+   * factor. A corrupt or incompatible backup is rejected before anything changes. Warns of each
+   * placement of a shard key that cannot be kept.
    *
    * @param collections the collections to restore; empty means all
-   */
-  default CompletionStage<Boolean> restore(String backup, List<String> collections) {
-    return restore(backup, collections, null, _ -> {});
-  }
-
-  /**
-   * Does the same, and warns of each placement of a shard key that cannot be kept.
-   *
    * @param copy if set, the only collection is restored under this new name, without its aliases
    */
   CompletionStage<Boolean> restore(

@@ -29,35 +29,6 @@ public record QueryRequest(
     boolean withPrefetchScores)
     implements PointRead.Search<List<ScoredPoint>> {
 
-  public QueryRequest(
-      List<Prefetch> prefetch,
-      @Nullable Query query,
-      String using,
-      @Nullable Filter filter,
-      SearchParams params,
-      @Nullable Float scoreThreshold,
-      int limit,
-      int offset,
-      PayloadSelector payload,
-      VectorSelector vectors,
-      @Nullable LookupLocation lookupFrom,
-      @Nullable ShardKeySelector shardKey) {
-    this(
-        prefetch,
-        query,
-        using,
-        filter,
-        params,
-        scoreThreshold,
-        limit,
-        offset,
-        payload,
-        vectors,
-        lookupFrom,
-        shardKey,
-        false);
-  }
-
   public QueryRequest limitedTo(int other) {
     var root =
         new Prefetch(prefetch, query, using, filter, params, scoreThreshold, other, lookupFrom);

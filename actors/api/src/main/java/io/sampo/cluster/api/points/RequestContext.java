@@ -30,18 +30,13 @@ public record RequestContext(
   /** The context of the node's own requests. */
   public static final RequestContext INTERNAL =
       new RequestContext(
-          Rights.ALL, RequestHeaders.NONE, Reservation.UNLIMITED, null, ProfileStep.NONE, null);
-
-  /** Creates the context of a request that needs no place. */
-  public RequestContext(
-      Rights rights,
-      RequestHeaders headers,
-      Reservation memory,
-      @Nullable HardwareUsageCounter usage,
-      ProfileStep profile,
-      @Nullable InferenceContext inference) {
-    this(rights, headers, memory, usage, profile, inference, Place.NONE);
-  }
+          Rights.ALL,
+          RequestHeaders.NONE,
+          Reservation.UNLIMITED,
+          null,
+          ProfileStep.NONE,
+          null,
+          Place.NONE);
 
   public RequestContext chargedTo(HardwareUsageCounter account) {
     return new RequestContext(rights, headers, memory, account, profile, inference, place);

@@ -1,6 +1,7 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
@@ -29,6 +30,6 @@ public final class UpdateFixtures {
     return UpdateOptions.of(
         WriteOptions.WAIT,
         new RequestContext(
-            Rights.ALL, headers, Reservation.UNLIMITED, null, ProfileStep.NONE, null));
+            Rights.ALL, headers, Reservation.UNLIMITED, null, ProfileStep.NONE, null, Place.NONE));
   }
 }

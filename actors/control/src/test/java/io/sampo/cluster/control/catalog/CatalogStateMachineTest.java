@@ -120,7 +120,7 @@ class CatalogStateMachineTest {
     var second = new HashMap<String, @Nullable Object>();
     second.put("a", null);
     second.put("c", List.of(3L));
-    var hnsw = new HnswConfig(20L, null, null, null, null, null, null, null);
+    var hnsw = new HnswConfig(20L, null, null, null, null, null, null, null, null, null);
     accept(patch(hnsw, null, second));
     var config = config("c");
     assertThat(config.hnsw().m()).isEqualTo(20);
@@ -290,6 +290,7 @@ class CatalogStateMachineTest {
             null,
             null,
             true,
+            null,
             null,
             null,
             null);

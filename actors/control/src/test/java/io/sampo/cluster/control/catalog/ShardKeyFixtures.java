@@ -42,6 +42,7 @@ public final class ShardKeyFixtures {
             true,
             null,
             null,
+            null,
             null);
     var config =
         new CollectionConfig(

@@ -75,6 +75,7 @@ public final class MetadataFixtures {
             true,
             null,
             null,
+            null,
             null);
     var config =
         new CollectionConfig(

@@ -115,7 +115,8 @@ public final class QueryPlan {
         request.payload(),
         request.vectors(),
         request.lookupFrom(),
-        request.shardKey());
+        request.shardKey(),
+        false);
   }
 
   private static List<Prefetch> larger(List<Prefetch> prefetches, int times) {

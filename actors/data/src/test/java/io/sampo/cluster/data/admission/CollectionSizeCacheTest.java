@@ -41,7 +41,7 @@ class CollectionSizeCacheTest {
             null, null, null, null, null, null, null);
     return new CollectionConfig(
         new CollectionParams(
-            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,

@@ -243,6 +243,7 @@ class CollectionInfoFileWriterTest {
             true,
             null,
             null,
+            null,
             null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,

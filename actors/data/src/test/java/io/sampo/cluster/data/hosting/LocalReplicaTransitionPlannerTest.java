@@ -103,7 +103,19 @@ class LocalReplicaTransitionPlannerTest {
     var config =
         new CollectionConfig(
             new CollectionParams(
-                VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
+                VectorsConfig.NONE,
+                Map.of(),
+                1,
+                null,
+                1,
+                1,
+                null,
+                null,
+                true,
+                null,
+                null,
+                null,
+                null),
             HnswConfig.DEFAULTS,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,

@@ -49,6 +49,7 @@ class QueryPlanTest {
             true,
             null,
             null,
+            null,
             null));
   }
 
@@ -73,7 +74,8 @@ class QueryPlanTest {
         PayloadSelector.NONE,
         VectorSelector.NONE,
         null,
-        null);
+        null,
+        false);
   }
 
   private static Filter only(long id) {

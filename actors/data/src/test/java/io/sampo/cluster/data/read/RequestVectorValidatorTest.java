@@ -25,7 +25,19 @@ class RequestVectorValidatorTest {
     var dense = new VectorParams(2, distance, null, null, null, null, datatype, true);
     var sparse = Map.of("words", new SparseVectorParams(null, null));
     return new CollectionParams(
-        VectorsConfig.unnamed(dense), sparse, 1, null, 1, 1, null, null, true, null, null, null);
+        VectorsConfig.unnamed(dense),
+        sparse,
+        1,
+        null,
+        1,
+        1,
+        null,
+        null,
+        true,
+        null,
+        null,
+        null,
+        null);
   }
 
   private static UpdateRequest upsert(String name, VectorValue value) {

@@ -54,7 +54,7 @@ class RecallSamplerTest {
     var config =
         new CollectionConfig(
             new CollectionParams(
-                vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
+                vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null),
             HnswConfig.DEFAULTS,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,

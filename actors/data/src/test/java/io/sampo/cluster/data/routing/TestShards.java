@@ -32,6 +32,7 @@ public final class TestShards {
               true,
               null,
               null,
+              null,
               null),
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,

@@ -35,7 +35,8 @@ class QueryCostTest {
             PayloadSelector.NONE,
             VectorSelector.NONE,
             null,
-            null));
+            null,
+            false));
   }
 
   private static long tokens(Query query) {

@@ -55,6 +55,7 @@ class StrictModeTest {
             true,
             null,
             null,
+            null,
             null),
         hnsw,
         OptimizersConfig.DEFAULTS,
@@ -100,7 +101,7 @@ class StrictModeTest {
   }
 
   private static HnswConfig links(long m, long payloadM) {
-    return new HnswConfig(m, null, null, null, null, payloadM, null, null)
+    return new HnswConfig(m, null, null, null, null, payloadM, null, null, null, null)
         .over(HnswConfig.DEFAULTS);
   }
 
@@ -117,7 +118,8 @@ class StrictModeTest {
         PayloadSelector.NONE,
         VectorSelector.NONE,
         null,
-        null);
+        null,
+        false);
   }
 
   @Test

@@ -44,7 +44,19 @@ class IssueRegistryTest {
   private static final CollectionConfig CONFIG =
       new CollectionConfig(
           new CollectionParams(
-              VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
+              VectorsConfig.NONE,
+              Map.of(),
+              1,
+              null,
+              1,
+              1,
+              null,
+              null,
+              true,
+              null,
+              null,
+              null,
+              null),
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,
           WalConfig.DEFAULTS,
@@ -125,7 +137,7 @@ class IssueRegistryTest {
     var vectors = VectorsConfig.unnamed(VectorParams.of(2, Distance.DOT));
     var params =
         new CollectionParams(
-            vectors, Map.of(), count, null, 1, 1, null, null, true, null, null, null);
+            vectors, Map.of(), count, null, 1, 1, null, null, true, null, null, null, null);
     var config =
         new CollectionConfig(
             params, CONFIG.hnsw(), CONFIG.optimizers(), CONFIG.wal(), null, null, null, null);

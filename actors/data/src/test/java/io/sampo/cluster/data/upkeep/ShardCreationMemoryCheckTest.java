@@ -21,7 +21,7 @@ class ShardCreationMemoryCheckTest {
     var capacity = new ShardCreationMemoryCheck(budget);
     var params =
         new CollectionParams(
-            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null);
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null);
     var here = List.of(new PeerId(1));
 
     capacity.check(params, Collections.nCopies(1_024, here));
@@ -36,7 +36,7 @@ class ShardCreationMemoryCheckTest {
     var capacity = new ShardCreationMemoryCheck(budget);
     var params =
         new CollectionParams(
-            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null);
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null, null);
     var placement = Collections.nCopies(3_000, List.of(new PeerId(1)));
     var indexes = budget.open(MemoryBudget.Use.INDEX);
     indexes.grow(40 << 20);

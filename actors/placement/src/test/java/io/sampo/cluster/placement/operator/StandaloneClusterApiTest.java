@@ -141,6 +141,7 @@ class StandaloneClusterApiTest {
             true,
             null,
             null,
+            null,
             null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,

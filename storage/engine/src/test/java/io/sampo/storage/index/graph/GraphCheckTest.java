@@ -43,7 +43,7 @@ class GraphCheckTest {
       new VectorParams(
           DIMENSION,
           Distance.EUCLID,
-          new HnswConfig(2L, 8L, null, null, null, null, null, null),
+          new HnswConfig(2L, 8L, null, null, null, null, null, null, null, null),
           null,
           null,
           null,
