@@ -15,6 +15,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class moves each replica's {@link ReplicaLifecycleState} on when a step has ended. The
  * steps are started by {@link AssignmentFollower}, {@link ReplicaOpener}, {@link
- * ReplicaActorRegistry}, {@link ResidencyController}, {@link ReplicaRemover} and {@link
- * ReplicaShutdown}, which all run on its thread.
+ * ReplicaActorRegistry}, {@link ResidencyController} and {@link ReplicaRemover}, which all run on
+ * its thread.
  *
  * <pre>
  * wanted -> queued -> opening -> running -> (engine failed) -> stopping -> queued ...
@@ -170,7 +171,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private final ReplicaOpener opener;
   private final ResidencyController residency;
   private final AssignmentFollower assignments;
-  private final ReplicaShutdown shutdown;
+
+  /** The callers that wait for all replicas to stop. Empty until the node stops. */
+  private final List<CompletableFuture<Void>> stopWaiters = new ArrayList<>();
 
   public static Behavior<Command> create(Setup setup) {
     // A restart would stop every replica of this peer, and forget their assignments.
@@ -194,7 +197,6 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     residency =
         new ResidencyController(setup, hosted, running, scheduler, opener, remover, mailbox);
     assignments = new AssignmentFollower(setup, hosted, running, residency, opener, remover);
-    shutdown = new ReplicaShutdown(setup.registry(), hosted, running);
     timers.startTimerWithFixedDelay(
         new Event.OfResidency(new ResidencyController.Message.Tick()), scheduler.period());
   }
@@ -215,7 +217,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       case Command.Hold hold -> onHold(hold);
       case Command.Release(var id) -> onRelease(id);
       case Command.Reconcile _ -> hosted.all().forEach(assignments::reconcile);
-      case Command.Stop(var done) -> shutdown.begin(done);
+      case Command.Stop(var done) -> onStop(done);
       case Event.OfResidency(var message) -> residency.handle(message);
       case Event.Opened opened -> onOpened(opened);
       case Event.OpenFailed failed -> onOpenFailed(failed);
@@ -227,7 +229,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       case Event.Retry retry -> onRetry(retry);
       case Event.Checked checked -> onChecked(checked);
     }
-    if (!shutdown.hasBegun()) {
+    if (!isStopping()) {
       residency.advance();
     }
     return this;
@@ -236,7 +238,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private void onAdopt(Command.Adopt adopt) {
     var replica = hosted.get(adopt.id());
     var local = setup.registry().local(adopt.id());
-    if (local != null && !local.isResident() && !shutdown.hasBegun()) {
+    if (local != null && !local.isResident() && !isStopping()) {
       var self = getContext().getSelf();
       local
           .files()
@@ -248,7 +250,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
             adopt.cancel();
             return null;
           });
-    } else if (replica == null || replica.stage() != Stage.RUNNING || shutdown.hasBegun()) {
+    } else if (replica == null || replica.stage() != Stage.RUNNING || isStopping()) {
       adopt.cancel();
     } else {
       replica.adopt(adopt);
@@ -287,7 +289,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private void onOpened(Event.Opened opened) {
     var id = opened.id();
     var replica = hosted.get(id);
-    boolean isWanted = replica != null && replica.isWanted() && !shutdown.hasBegun();
+    boolean isWanted = replica != null && replica.isWanted() && !isStopping();
     if (replica != null && isWanted && !setup.registry().isSuperseded(id)) {
       replica.enter(Stage.RUNNING);
       replica.failure(null);
@@ -303,7 +305,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     } else if (replica != null && !replica.isWanted()) {
       remover.remove(replica);
     } else {
-      shutdown.finishIfStopped();
+      finishIfStopped();
     }
   }
 
@@ -316,7 +318,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     if (!replica.isWanted()) {
       replica.fail(failed.cause());
       remover.remove(replica);
-    } else if (!shutdown.hasBegun()) {
+    } else if (!isStopping()) {
       remover.cannotOpen(replica, Futures.cause(failed.cause()));
     }
   }
@@ -357,18 +359,18 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     scheduler.remove(closed.id());
     var replica = hosted.get(closed.id());
     var adoption = replica == null ? Optional.<Command.Adopt>empty() : replica.takeAdoption();
-    if (replica != null && adoption.isPresent() && replica.isWanted() && !shutdown.hasBegun()) {
+    if (replica != null && adoption.isPresent() && replica.isWanted() && !isStopping()) {
       opener.reopen(replica, adoption.get());
       return;
     }
     adoption.ifPresent(Command.Adopt::cancel);
     if (replica == null) {
-      shutdown.finishIfStopped();
+      finishIfStopped();
     } else if (!replica.isWanted()) {
       remover.remove(replica);
-    } else if (shutdown.hasBegun()) {
-      shutdown.drop(replica);
-      shutdown.finishIfStopped();
+    } else if (isStopping()) {
+      forget(replica);
+      finishIfStopped();
     } else if (replica.stage() == Stage.CLOSING) {
       getContext().getLog().debug("Closed {}", replica.desired().folder());
       residency.unloaded(replica);
@@ -385,7 +387,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     var replica = hosted.get(retry.id());
     if (replica != null
         && (replica.stage() == Stage.WAITING || replica.stage() == Stage.LEFT_OUT)
-        && !shutdown.hasBegun()) {
+        && !isStopping()) {
       replica.retry();
       opener.request(replica);
     }
@@ -393,7 +395,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
 
   private void onChecked(Event.Checked checked) {
     var replica = hosted.get(checked.id());
-    if (replica != null && replica.stage() == Stage.LEFT_OUT && !shutdown.hasBegun()) {
+    if (replica != null && replica.stage() == Stage.LEFT_OUT && !isStopping()) {
       remover.checked(replica, checked.isReplaceable());
     }
   }
@@ -405,7 +407,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
           .getLog()
           .warn("cannot remove {}: {}", gone.desired().folder(), removed.failure().getMessage());
     }
-    if (gone != null && !shutdown.hasBegun()) {
+    if (gone != null && !isStopping()) {
       if (gone.isReassigned()) {
         gone.retry();
         hosted.add(gone);
@@ -420,6 +422,35 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       }
       hosted.waitsForFolderOf(gone).ifPresent(opener::request);
     }
-    shutdown.finishIfStopped();
+    finishIfStopped();
+  }
+
+  private void onStop(CompletableFuture<Void> done) {
+    stopWaiters.add(done);
+    for (var replica : hosted.all()) {
+      switch (replica.stage()) {
+        case RUNNING -> running.close(replica);
+        case RESUMING, QUEUED, CLOSED, WAITING, LEFT_OUT, HELD -> forget(replica);
+        case OPENING, CLOSING, STOPPING, REMOVING -> {}
+      }
+    }
+    finishIfStopped();
+  }
+
+  private boolean isStopping() {
+    return !stopWaiters.isEmpty();
+  }
+
+  /** Forgets a replica without an actor, because the node stops. */
+  private void forget(ReplicaLifecycleState replica) {
+    setup.registry().close(replica.id(), ReplicaActorRegistry.CLOSING);
+    replica.enter(Stage.STOPPING);
+    hosted.remove(replica.id());
+  }
+
+  private void finishIfStopped() {
+    if (running.isEmpty()) {
+      stopWaiters.forEach(done -> done.complete(null));
+    }
   }
 }

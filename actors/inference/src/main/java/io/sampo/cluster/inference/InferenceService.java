@@ -46,12 +46,13 @@ public final class InferenceService implements InferenceApi {
    * What the service needs from its node.
    *
    * @param threads starts a virtual thread for each task; interrupting one ends its socket calls
+   * @param metrics registers the instruments of a model server, given its name
    * @param budgetBytes the size of the memory budget
    * @param searchTimeout the timeout of a query that names none
    */
   public record Dependencies(
       ExecutorService threads,
-      InferenceMetrics metrics,
+      Function<String, InferenceMetrics> metrics,
       long budgetBytes,
       Duration searchTimeout,
       Scheduler scheduler,

@@ -21,7 +21,7 @@ abstract class Provider {
   private static final int BUDGET_SHARES = 8;
 
   final ProviderSettings settings;
-  final InferenceMetrics.ProviderMetrics metrics;
+  final InferenceMetrics metrics;
   final ProviderClient client;
   final CallQueue reranks;
   private final CallQueue updates;
@@ -34,7 +34,7 @@ abstract class Provider {
       HttpConnector connector,
       InferenceService.Dependencies dependencies) {
     this.settings = settings;
-    metrics = dependencies.metrics().register(settings.name());
+    metrics = dependencies.metrics().apply(settings.name());
     client = new ProviderClient(settings, server, connector, metrics, dependencies);
     long maxBytes = dependencies.budgetBytes() / BUDGET_SHARES;
     Supplier<CallQueue> queue =

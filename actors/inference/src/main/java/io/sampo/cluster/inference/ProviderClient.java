@@ -47,7 +47,7 @@ final class ProviderClient {
   private final ProviderSettings settings;
   private final String server;
   private final HttpConnector connector;
-  private final InferenceMetrics.ProviderMetrics metrics;
+  private final InferenceMetrics metrics;
   private final LongSupplier nanoTime;
   private final InstantSource clock;
 
@@ -69,7 +69,7 @@ final class ProviderClient {
       ProviderSettings settings,
       String server,
       HttpConnector connector,
-      InferenceMetrics.ProviderMetrics metrics,
+      InferenceMetrics metrics,
       InferenceService.Dependencies dependencies) {
     this.settings = settings;
     this.server = server;

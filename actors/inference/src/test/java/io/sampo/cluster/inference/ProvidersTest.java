@@ -64,7 +64,7 @@ class ProvidersTest {
         new InferenceSettings(Optional.empty(), List.of(provider), 0, HttpConnector.DEFAULT),
         new InferenceService.Dependencies(
             threads,
-            new InferenceMetrics(new TestInstruments()),
+            name -> new InferenceMetrics(new TestInstruments(), name),
             Long.MAX_VALUE,
             Duration.ofMinutes(1),
             new ClockedScheduler(() -> System.nanoTime() + skippedNanos.get()),

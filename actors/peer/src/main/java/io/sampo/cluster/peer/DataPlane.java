@@ -349,22 +349,20 @@ final class DataPlane {
     var budget = settings.diskBudget();
     return new LocalShardEngineFactory(
         EngineSettings.of(
-                idle.watching(executors.reads()),
-                settings.get(StorageKeys.SEARCH_THREADS),
-                executors.flushes(),
-                executors.background(),
-                settings.buildThreads() > settings.backgroundThreads()
-                    ? idle
-                    : executors.background(),
-                settings.buildThreads(),
-                settings.clock(),
-                moving::pausesMerges,
-                settings.memory(),
-                PageCache.of(
-                    settings::pageCacheBytes,
-                    (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
-                settings.uuids())
-            .reportingTo(damagedFiles::add),
+            idle.watching(executors.reads()),
+            settings.get(StorageKeys.SEARCH_THREADS),
+            executors.flushes(),
+            executors.background(),
+            settings.buildThreads() > settings.backgroundThreads() ? idle : executors.background(),
+            settings.buildThreads(),
+            settings.clock(),
+            moving::pausesMerges,
+            settings.memory(),
+            PageCache.of(
+                settings::pageCacheBytes,
+                (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
+            settings.uuids(),
+            damagedFiles::add),
         scrubber,
         repairs::add,
         new PeerLinkLenders(

@@ -10,6 +10,7 @@ import io.sampo.storage.memory.MemoryMetrics;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import kamon.metric.Counter;
 import kamon.metric.Gauge;
 import kamon.metric.MetricBuilding;
@@ -21,7 +22,7 @@ public final class NodeMetrics {
   final JournalMetrics journal;
   final RaftMetrics raft;
   final TransferMetrics transfers;
-  final InferenceMetrics inference;
+  final Function<String, InferenceMetrics> inference;
   private final Counter controlPlaneRestarts;
   private final Counter differences;
   private final Counter expiredPoints;
@@ -41,7 +42,7 @@ public final class NodeMetrics {
     journal = new JournalMetrics(kamon);
     raft = new RaftMetrics(kamon);
     transfers = new TransferMetrics(kamon);
-    inference = new InferenceMetrics(kamon);
+    inference = provider -> new InferenceMetrics(kamon, provider);
     controlPlaneRestarts =
         counter("sampo_control_plane_restarts_total", "Restarts of this peer's control plane.");
     differences =

@@ -220,7 +220,7 @@ public final class ShardImage implements AutoCloseable {
    * @throws StorageException {@code Corrupt} if the files do not form a valid shard
    */
   public void finish() {
-    ValidatedShardSnapshot.of(
+    ShardSnapshotValidator.validate(
         folder, ManifestCodec.decodeCopy(folder.resolve(Manifest.NAME), manifest));
     writeManifest();
   }

@@ -27,7 +27,7 @@ public final class ShardSnapshotInstaller {
    * the shard has either the old or the new data.
    *
    * @param folder directory of the shard, which must be closed
-   * @param frozen the snapshot directory, validated by {@link ValidatedShardSnapshot}. The shard
+   * @param frozen the snapshot directory, validated by {@link ShardSnapshotValidator}. The shard
    *     takes its files over, and the directory is deleted
    * @param replicaState combines the shard's own replica state with the snapshot's
    * @throws StorageException on an I/O error, which leaves the shard unchanged

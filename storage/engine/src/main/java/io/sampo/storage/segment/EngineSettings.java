@@ -66,26 +66,7 @@ public record EngineSettings(
     }
   }
 
-  public EngineSettings reportingTo(Consumer<StorageFailure> listener) {
-    return new EngineSettings(
-        disk,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        vectorChunkBytes,
-        sealBytes,
-        clock,
-        mergesPaused,
-        memory,
-        cache,
-        ids,
-        listener);
-  }
-
-  /** Returns settings with default sizes on the local disk, with which damage is only logged. */
+  /** Returns settings with default sizes on the local disk. */
   public static EngineSettings of(
       Executor search,
       int searchParallelism,
@@ -97,7 +78,8 @@ public record EngineSettings(
       BooleanSupplier mergesPaused,
       MemoryBudget memory,
       PageCache cache,
-      Supplier<UUID> ids) {
+      Supplier<UUID> ids,
+      Consumer<StorageFailure> damage) {
     return new EngineSettings(
         LocalDisk.INSTANCE,
         search,
@@ -113,6 +95,6 @@ public record EngineSettings(
         memory,
         cache,
         ids,
-        _ -> {});
+        damage);
   }
 }

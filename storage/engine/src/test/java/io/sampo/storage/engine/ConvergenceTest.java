@@ -325,7 +325,7 @@ class ConvergenceTest {
       var frozen = rig.folder().resolve("frozen");
       rig.engine().freeze(frozen, new byte[0]).toCompletableFuture().join();
       rig.close();
-      ValidatedShardSnapshot.of(frozen);
+      ShardSnapshotValidator.validate(frozen);
     }
   }
 

@@ -369,7 +369,7 @@ class ScrubberTest {
 
     rig.engine().freeze(frozen, new byte[0]).toCompletableFuture().join();
 
-    assertThatThrownBy(() -> ValidatedShardSnapshot.of(frozen))
+    assertThatThrownBy(() -> ShardSnapshotValidator.validate(frozen))
         .hasMessageContaining("vectors-0 is damaged");
   }
 }

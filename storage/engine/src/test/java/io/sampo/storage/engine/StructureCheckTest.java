@@ -188,7 +188,7 @@ class StructureCheckTest {
     assertThatThrownBy(this::freeze).hasMessageContaining("a payload is malformed");
     reopen();
     assertThat(rig.all()).hasSize(POINTS);
-    ValidatedShardSnapshot.of(freeze());
+    ShardSnapshotValidator.validate(freeze());
   }
 
   @Test
@@ -236,7 +236,7 @@ class StructureCheckTest {
 
     assertThat(damage).isEmpty();
     assertThat(file("graph-0-v2")).doesNotExist();
-    ValidatedShardSnapshot.of(freeze());
+    ShardSnapshotValidator.validate(freeze());
   }
 
   @Test
@@ -269,7 +269,7 @@ class StructureCheckTest {
 
     assertThat(rig.all()).hasSize(POINTS);
     assertThat(manifest().isChecked()).isTrue();
-    ValidatedShardSnapshot.of(freeze());
+    ShardSnapshotValidator.validate(freeze());
   }
 
   @Test
@@ -287,7 +287,7 @@ class StructureCheckTest {
     assertThat(repairs)
         .containsExactly(new VectorRepair("words", Outcome.REMOVED, List.of(PointId.num(0))));
     assertThat(rig.all().getFirst().vectors()).containsOnlyKeys("");
-    ValidatedShardSnapshot.of(freeze());
+    ShardSnapshotValidator.validate(freeze());
   }
 
   @Test
@@ -324,6 +324,6 @@ class StructureCheckTest {
             new VectorRepair("words", Outcome.REPAIRED, List.of(PointId.num(0))),
             new VectorRepair("words", Outcome.REMOVED, List.of(PointId.num(1))),
             new VectorRepair("words", Outcome.REMOVED, List.of(PointId.num(2))));
-    ValidatedShardSnapshot.of(freeze());
+    ShardSnapshotValidator.validate(freeze());
   }
 }

@@ -3,7 +3,7 @@ package io.sampo.storage.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.EngineHarness;
-import io.sampo.storage.engine.ValidatedShardSnapshot;
+import io.sampo.storage.engine.ShardSnapshotValidator;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Condition;
@@ -144,7 +144,7 @@ class PayloadUpdateModelTest {
           .isEqualTo(reference.engine().info().indexedPoints());
     }
     shard.flush();
-    ValidatedShardSnapshot.of(shard.folder());
+    ShardSnapshotValidator.validate(shard.folder());
   }
 
   @ParameterizedTest

@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.engine.ValidatedShardSnapshot;
+import io.sampo.storage.engine.ShardSnapshotValidator;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.schema.Distance;
@@ -35,7 +35,7 @@ class LegacyGraphTest {
   @CsvSource({"SHIFTED, EUCLID", "ZEROS, EUCLID", "UNEQUAL_LENGTHS, DOT", "ORDINARY, COSINE"})
   void aGraphIsBypassedAndThenRebuilt(VectorDistribution data, Distance metric) throws IOException {
     try (var rig = open(data, metric)) {
-      ValidatedShardSnapshot.of(folder.resolve(data.name()));
+      ShardSnapshotValidator.validate(folder.resolve(data.name()));
       assertThat(graph(rig).isReliable()).isFalse();
       assertThat(rig.recall(NARROW, 1)).isEqualTo(1);
 

@@ -6,7 +6,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.engine.ValidatedShardSnapshot;
+import io.sampo.storage.engine.ShardSnapshotValidator;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -43,9 +43,9 @@ public record ExtractedShardsDirectory(Path folder, Reservation memory) {
     var copy = folder.resolve(SnapshotHeader.folder(place, shard));
     long before = memory.bytes();
     manifest(copy);
-    var checked = read(() -> ValidatedShardSnapshot.of(copy));
+    var checked = read(() -> ShardSnapshotValidator.validate(copy));
     memory.shrink(memory.bytes() - before);
-    if (!checked.matches(vectors)) {
+    if (!ShardSnapshotValidator.matches(checked, vectors)) {
       throw new BadSnapshotException(
           "the vectors of shard " + shard + " differ from the settings of its collection");
     }

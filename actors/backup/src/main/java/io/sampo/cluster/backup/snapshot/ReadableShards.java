@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.codec.ReplicaStateCodec;
-import io.sampo.storage.engine.ValidatedShardSnapshot;
+import io.sampo.storage.engine.ShardSnapshotValidator;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
@@ -41,7 +41,7 @@ public final class ReadableShards {
     var entry = pinned.entry();
     var manifest = pinned.manifest();
     var subject = "shard " + pinned.shard() + " of " + entry.name();
-    if (!ValidatedShardSnapshot.matches(manifest, NewVector.of(entry.config().params()))) {
+    if (!ShardSnapshotValidator.matches(manifest, NewVector.of(entry.config().params()))) {
       throw RejectedException.shardUnavailable(
           subject + " has yet to apply a change of its vectors; try again");
     }

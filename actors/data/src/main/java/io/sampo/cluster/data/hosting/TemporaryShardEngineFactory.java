@@ -42,7 +42,8 @@ public record TemporaryShardEngineFactory(
             () -> false,
             memory,
             PageCache.unlimited(_ -> {}),
-            ids));
+            ids,
+            _ -> {}));
   }
 
   @Override

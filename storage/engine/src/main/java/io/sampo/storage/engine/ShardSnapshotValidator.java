@@ -16,32 +16,31 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * A validated copy of a shard from a snapshot, a backup or another peer. Checksums only prove that
+ * Validates a copy of a shard from a snapshot, a backup or another peer. Checksums only prove that
  * files arrived intact; this check proves that they can be served.
  */
-public final class ValidatedShardSnapshot {
-  private final Manifest manifest;
-
-  private ValidatedShardSnapshot(Manifest manifest) {
-    this.manifest = manifest;
-  }
+public final class ShardSnapshotValidator {
+  private ShardSnapshotValidator() {}
 
   /**
-   * Validates a shard snapshot by reading every segment in full. Blocking.
+   * Validates a shard snapshot by reading every segment in full, and returns its manifest.
+   * Blocking.
    *
    * @throws StorageException {@code Corrupt} if the copy is invalid; any other failure is a local
    *     disk error
    */
-  public static ValidatedShardSnapshot of(Path frozen) {
+  public static Manifest validate(Path frozen) {
     var file = frozen.resolve(Manifest.NAME);
     if (!ImmutableFileOperations.isFile(file)) {
       throw StorageException.corrupt(file, 0, "the file is missing");
     }
-    return of(frozen, ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file)));
+    var manifest = ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file));
+    validate(frozen, manifest);
+    return manifest;
   }
 
   /** Validates a snapshot whose manifest is not on disk yet. */
-  static ValidatedShardSnapshot of(Path frozen, Manifest manifest) {
+  static void validate(Path frozen, Manifest manifest) {
     var indexes = PayloadIndexBuilder.schemas(manifest.indexes());
     SegmentChecker.attempt(
         frozen.resolve(Manifest.NAME),
@@ -53,12 +52,6 @@ public final class ValidatedShardSnapshot {
         validator.validate();
       }
     }
-    return new ValidatedShardSnapshot(manifest);
-  }
-
-  /** Returns the replica's opaque replication state; empty in snapshots of the first release. */
-  public byte[] replicaState() {
-    return manifest.replicaState();
   }
 
   /**
@@ -66,11 +59,6 @@ public final class ValidatedShardSnapshot {
    * have extra names, because a schema change reaches the cluster metadata before it reaches the
    * shards.
    */
-  public boolean matches(Map<String, NewVector> vectors) {
-    return matches(manifest, vectors);
-  }
-
-  /** Does the same for a shard whose files are not at hand. */
   public static boolean matches(Manifest manifest, Map<String, NewVector> vectors) {
     var fields = manifest.schema().fields();
     int shared = 0;

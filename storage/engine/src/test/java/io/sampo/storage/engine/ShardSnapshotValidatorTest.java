@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the validation of shard copies that have valid checksums but invalid content. */
-class ValidatedShardSnapshotTest {
+class ShardSnapshotValidatorTest {
   private static final LocalDisk DISK = LocalDisk.INSTANCE;
   private static final int POINTS = 200;
   private static final CollectionConfig CONFIG =
@@ -72,7 +72,7 @@ class ValidatedShardSnapshotTest {
               JsonPath.of("city"), FieldSchema.of(FieldSchema.FieldType.KEYWORD)));
       rig.apply(
           new UpdateOperation.Upsert(
-              IntStream.range(0, POINTS).mapToObj(ValidatedShardSnapshotTest::point).toList()));
+              IntStream.range(0, POINTS).mapToObj(ShardSnapshotValidatorTest::point).toList()));
       rig.runBackground();
       rig.apply(new UpdateOperation.DeletePoints(List.of(PointId.num(3), PointId.num(4))));
       rig.engine().freeze(shared.resolve("frozen"), new byte[0]).toCompletableFuture().join();
@@ -106,12 +106,17 @@ class ValidatedShardSnapshotTest {
 
   @Test
   void aValidCopyPassesAndIsComparedWithTheCollection() {
-    var checked = ValidatedShardSnapshot.of(copy);
+    var checked = ShardSnapshotValidator.validate(copy);
 
-    assertThat(checked.matches(NewVector.of(CONFIG.params()))).isTrue();
-    assertThat(checked.matches(NewVector.of(EngineHarness.plain(5, Distance.DOT).params())))
+    assertThat(ShardSnapshotValidator.matches(checked, NewVector.of(CONFIG.params()))).isTrue();
+    assertThat(
+            ShardSnapshotValidator.matches(
+                checked, NewVector.of(EngineHarness.plain(5, Distance.DOT).params())))
         .isFalse();
-    assertThat(checked.matches(Map.of("other", new NewVector.Sparse(null, null)))).isFalse();
+    assertThat(
+            ShardSnapshotValidator.matches(
+                checked, Map.of("other", new NewVector.Sparse(null, null))))
+        .isFalse();
   }
 
   static Stream<Arguments> faults() {
@@ -126,7 +131,7 @@ class ValidatedShardSnapshotTest {
         arguments("rows", with(bytes -> bytes.putLong(8, POINTS)), "out of order"),
         arguments(
             "payloads",
-            with(ValidatedShardSnapshotTest::announceMoreMembers),
+            with(ShardSnapshotValidatorTest::announceMoreMembers),
             "payload is malformed"),
         arguments("ids", with(bytes -> bytes.put(new byte[80])), "the id index misses a row"),
         arguments("ids", shortenedBy(1), "unknown format"),
@@ -158,7 +163,7 @@ class ValidatedShardSnapshotTest {
   void invalidContentIsFound(String file, UnaryOperator<byte[]> change, String message) {
     rewrite(file, change);
 
-    assertCorrupt(() -> ValidatedShardSnapshot.of(copy), message);
+    assertCorrupt(() -> ShardSnapshotValidator.validate(copy), message);
   }
 
   @Test
@@ -166,7 +171,7 @@ class ValidatedShardSnapshotTest {
     var intact = DISK.read(copy.resolve(Manifest.NAME));
     for (var name : List.of("rows", "payloads", "deleted", "vectors-0", "ends-1")) {
       list(files -> files.remove(name));
-      assertCorrupt(() -> ValidatedShardSnapshot.of(copy), "does not list `" + name + "`");
+      assertCorrupt(() -> ShardSnapshotValidator.validate(copy), "does not list `" + name + "`");
       DISK.replaceWithoutSync(copy.resolve(Manifest.NAME), intact);
     }
   }
