@@ -1,7 +1,6 @@
 package io.sampo.node.jvm;
 
-import io.sampo.node.telemetry.LinuxSystemFileReader;
-import java.nio.file.Path;
+import io.sampo.storage.io.LinuxSystemFileReader;
 
 /** Estimates how many replicas this process can keep open. */
 public final class OpenReplicaLimit {
@@ -16,7 +15,7 @@ public final class OpenReplicaLimit {
   private OpenReplicaLimit() {}
 
   public static int ofThisProcess() {
-    var system = new LinuxSystemFileReader(Path.of("/"));
+    var system = LinuxSystemFileReader.HOST;
     return of(
         Runtime.getRuntime().maxMemory(),
         system.maxFiles().orElse(Long.MAX_VALUE),

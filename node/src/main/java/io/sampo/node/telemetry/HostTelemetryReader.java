@@ -2,6 +2,7 @@ package io.sampo.node.telemetry;
 
 import io.sampo.cluster.api.monitoring.HostTelemetry;
 import io.sampo.cluster.api.monitoring.HostTelemetry.ContainerRuntime;
+import io.sampo.storage.io.LinuxSystemFileReader;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;

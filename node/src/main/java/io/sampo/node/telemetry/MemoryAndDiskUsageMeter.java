@@ -2,10 +2,10 @@ package io.sampo.node.telemetry;
 
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.monitoring.overview.PeerResources.Capacity;
+import io.sampo.storage.io.LinuxSystemFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
@@ -24,9 +24,6 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
 
   /** One part in this many of the page cache is left to WALs, merges and single reads. */
   private static final int RESERVED_PART = 16;
-
-  private static final String V2_ROOT = "sys/fs/cgroup";
-  private static final String V1_ROOT = "sys/fs/cgroup/memory";
 
   /**
    * The kernel reclaims pages and throttles a group above {@code memory.high}, so it counts as a
@@ -90,25 +87,9 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
     return LongStream.concat(kibibytes("proc/meminfo", "MemTotal"), cgroupLimits()).min().orElse(0);
   }
 
-  /**
-   * Returns the memory limits of this process's cgroup and its ancestors, for cgroup v1 and v2. The
-   * root is always checked: a container may see the host's cgroup path even though its own limit
-   * files are mounted at the root.
-   */
+  /** Returns the memory limits of this process's cgroup and its ancestors. */
   private LongStream cgroupLimits() {
-    var groups = new ArrayList<>(List.of(V2_ROOT, V1_ROOT));
-    for (var line : files.lines("proc/self/cgroup")) {
-      var fields = line.split(":", 3); // hierarchy id, controllers, group path
-      boolean isV2 = line.startsWith("0::");
-      if (isV2 || (fields.length == 3 && ("," + fields[1] + ",").contains(",memory,"))) {
-        var group = fields[2];
-        while (group.startsWith("/")) {
-          groups.add((isV2 ? V2_ROOT : V1_ROOT) + group);
-          group = group.substring(0, group.lastIndexOf('/'));
-        }
-      }
-    }
-    return groups.stream()
+    return files.controlGroups("memory").stream()
         .flatMap(group -> LIMIT_FILES.stream().map(name -> group + "/" + name))
         .flatMap(file -> files.lines(file).stream())
         .flatMapToLong(line -> LinuxSystemFileReader.number(line).stream());

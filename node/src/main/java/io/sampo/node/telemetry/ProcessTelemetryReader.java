@@ -1,6 +1,7 @@
 package io.sampo.node.telemetry;
 
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
+import io.sampo.storage.io.LinuxSystemFileReader;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,11 +1,7 @@
 package io.sampo.storage.io;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The CPU limit of a process's control group. With a quarter of a core, each pause of the garbage
@@ -18,9 +14,6 @@ public record CpuQuota(double cores) {
   /** Bounds the time that a failure goes unnoticed. */
   private static final double MAX_STRETCH = 10;
 
-  private static final String V2_ROOT = "sys/fs/cgroup";
-  private static final String V1_ROOT = "sys/fs/cgroup/cpu";
-
   /** The quota of this process when it started. */
   public static final CpuQuota OWN = read(Path.of("/"));
 
@@ -30,31 +23,14 @@ public record CpuQuota(double cores) {
         Math.round(timeout.toMillis() * Math.clamp(1 / cores, 1, MAX_STRETCH)));
   }
 
-  /**
-   * Returns the lowest limit of this process's group and its ancestors. The roots always count,
-   * because a container may see the host's path although its own group is mounted at the root.
-   */
+  /** Returns the lowest limit of this process's group and its ancestors. */
   static CpuQuota read(Path root) {
-    var groups = new ArrayList<>(List.of(V2_ROOT, V1_ROOT));
-    for (var line : text(root.resolve("proc/self/cgroup")).lines().toList()) {
-      var fields = line.split(":", 3); // hierarchy id, controllers, group path
-      boolean isV2 = line.startsWith("0::");
-      if (isV2 || (fields.length == 3 && ("," + fields[1] + ",").contains(",cpu,"))) {
-        for (var group = fields[2];
-            group.startsWith("/");
-            group = group.substring(0, group.lastIndexOf('/'))) {
-          groups.add((isV2 ? V2_ROOT : V1_ROOT) + group);
-        }
-      }
-    }
+    var files = new LinuxSystemFileReader(root);
     double cores = Double.POSITIVE_INFINITY;
-    for (var group : groups) {
-      var folder = root.resolve(group);
+    for (var group : files.controlGroups("cpu")) {
       var v1 =
-          text(folder.resolve("cpu.cfs_quota_us"))
-              + " "
-              + text(folder.resolve("cpu.cfs_period_us"));
-      cores = Math.min(cores, Math.min(cores(v1), cores(text(folder.resolve("cpu.max")))));
+          files.text(group + "/cpu.cfs_quota_us") + " " + files.text(group + "/cpu.cfs_period_us");
+      cores = Math.min(cores, Math.min(cores(v1), cores(files.text(group + "/cpu.max"))));
     }
     return new CpuQuota(cores);
   }
@@ -67,13 +43,5 @@ public record CpuQuota(double cores) {
     int space = limit.indexOf(' ');
     return Double.parseDouble(limit.substring(0, space))
         / Double.parseDouble(limit.substring(space + 1));
-  }
-
-  private static String text(Path file) {
-    try {
-      return Files.readString(file).strip();
-    } catch (IOException _) {
-      return "";
-    }
   }
 }

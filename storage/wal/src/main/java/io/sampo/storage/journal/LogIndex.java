@@ -2,6 +2,7 @@ package io.sampo.storage.journal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.sampo.storage.io.LinuxSystemFileReader;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.keyvalue.LevelDb;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * s pid-number                 → highest, deleted up to, segment of the deletion record, history start
  * p                            → {@link WalIndexCheckpoint} and the tally, in every batch
  * d                            → position up to which the index itself is durable
- * w                            → the {@link BootId} of the writer, or "closed" after its last write
+ * w                            → the writer's {@link #BOOT_ID}, or "closed" after its last write
  * </pre>
  *
  * Only writes that advance {@code d} are synced, after all earlier ones. A machine crash may lose
@@ -54,6 +55,12 @@ import org.slf4j.LoggerFactory;
  */
 final class LogIndex implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogIndex.class);
+
+  /**
+   * Identifies this run of the kernel, during which writes survive without an fsync. Empty if the
+   * system does not tell.
+   */
+  static final String BOOT_ID = LinuxSystemFileReader.HOST.text("proc/sys/kernel/random/boot_id");
 
   private static final byte[] CHECKPOINT = {'p'};
   private static final byte[] DURABLE = {'d'};
@@ -160,8 +167,7 @@ final class LogIndex implements AutoCloseable {
   boolean isComplete() {
     return get(WRITER)
         .map(value -> StandardCharsets.UTF_8.decode(value).toString())
-        .filter(
-            writer -> writer.equals(CLOSED) || (!writer.isEmpty() && writer.equals(BootId.CURRENT)))
+        .filter(writer -> writer.equals(CLOSED) || (!writer.isEmpty() && writer.equals(BOOT_ID)))
         .isPresent();
   }
 
@@ -287,7 +293,7 @@ final class LogIndex implements AutoCloseable {
         pending.finish(sync);
         if (sync) {
           // Not synced, so a volume that drops its unsynced writes without a reboot drops this too.
-          db.put(WRITER, BootId.CURRENT.getBytes(StandardCharsets.UTF_8));
+          db.put(WRITER, BOOT_ID.getBytes(StandardCharsets.UTF_8));
         }
       }
     });

@@ -207,7 +207,8 @@ class WalDamageTest {
   void aLossIsNamedAndSurvivesRestartsAndTheLossOfTheIndex(Fault fault) throws Exception {
     fillAndStop();
     // Without a boot id, a kill looks like a power cut.
-    for (var state : BootId.CURRENT.isEmpty() ? List.of("stopped") : List.of("stopped", "killed")) {
+    for (var state :
+        LogIndex.BOOT_ID.isEmpty() ? List.of("stopped") : List.of("stopped", "killed")) {
       for (int segment = 1; segment <= 2; segment++) {
         for (int half = 0; half <= 2; half++) {
           restore(state);
