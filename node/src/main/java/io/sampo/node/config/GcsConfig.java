@@ -2,7 +2,6 @@ package io.sampo.node.config;
 
 import static io.sampo.runtime.settings.ConfigType.TEXT;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.backup.store.GcsBucketSettings;
@@ -64,7 +63,7 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
   }
 
   private void checkCredentials(GcsCredentials.Json credentials) {
-    var json = parse(credentials);
+    var json = JsonMappers.treeOrMissing(credentials.content());
     if (!json.path("type").isTextual() && !isForEmulator(json)) {
       from.reject(
           credentials.source() + " must be readable, and hold Google's credentials as JSON");
@@ -76,7 +75,11 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
   @Override
   public GcsBucketSettings settings() {
     var given = json();
-    var json = given.map(GcsConfig::parse).orElse(MissingNode.getInstance());
+    var json =
+        given
+            .map(GcsCredentials.Json::content)
+            .map(JsonMappers::treeOrMissing)
+            .orElse(MissingNode.getInstance());
     GcsCredentials credentials;
     if (isForEmulator(json)
         || variable("GOOGLE_SKIP_SIGNATURE").filter(Boolean::parseBoolean).isPresent()) {
@@ -128,14 +131,6 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
       return Files.readString(file);
     } catch (IOException _) {
       return "";
-    }
-  }
-
-  private static JsonNode parse(GcsCredentials.Json credentials) {
-    try {
-      return JsonMappers.PLAIN.readTree(credentials.content());
-    } catch (JsonProcessingException _) {
-      return MissingNode.getInstance(); // the exception may quote the key
     }
   }
 }

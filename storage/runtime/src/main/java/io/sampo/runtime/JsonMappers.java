@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -57,6 +58,26 @@ public final class JsonMappers {
       return mapper.readValue(bytes, as);
     } catch (IOException e) {
       throw new UncheckedIOException(what + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Parses what may not be JSON, which gives a missing node. The parser's error is dropped, because
+   * it may quote a secret.
+   */
+  public static JsonNode treeOrMissing(byte[] json) {
+    try {
+      return PLAIN.readTree(json);
+    } catch (IOException _) {
+      return PLAIN.missingNode();
+    }
+  }
+
+  public static JsonNode treeOrMissing(String json) {
+    try {
+      return PLAIN.readTree(json);
+    } catch (JsonProcessingException _) {
+      return PLAIN.missingNode();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.membership;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
@@ -82,7 +81,8 @@ public record BalancerState(
     below(keys, REPLICA_TARGETS_PREFIX)
         .forEach((name, value) -> replicaTargets.put(name, order(value)));
     return new BalancerState(
-        Optional.ofNullable(keys.get(AUTO)).flatMap(text -> BalanceMode.of(read(text).asText())),
+        Optional.ofNullable(keys.get(AUTO))
+            .flatMap(text -> BalanceMode.of(JsonMappers.treeOrMissing(text).asText())),
         Map.copyOf(traits),
         Set.copyOf(draining),
         replicaTargets,
@@ -95,16 +95,9 @@ public record BalancerState(
   private static Map<String, JsonNode> below(SortedMap<String, String> keys, String prefix) {
     var found = new TreeMap<String, JsonNode>();
     keys.subMap(prefix, prefix + Character.MAX_VALUE)
-        .forEach((key, text) -> found.put(key.substring(prefix.length()), read(text)));
+        .forEach((key, text) ->
+            found.put(key.substring(prefix.length()), JsonMappers.treeOrMissing(text)));
     return found;
-  }
-
-  private static JsonNode read(String text) {
-    try {
-      return JsonMappers.PLAIN.readTree(text);
-    } catch (JsonProcessingException e) {
-      return JsonMappers.PLAIN.nullNode();
-    }
   }
 
   private static Optional<PeerId> peer(String name) {
@@ -161,7 +154,7 @@ public record BalancerState(
    */
   public static Optional<Map<ReplicaId, Integer>> orderOf(Map<String, String> keys, String name) {
     return Optional.ofNullable(keys.get(REPLICA_TARGETS_PREFIX + name))
-        .map(text -> order(read(text)));
+        .map(text -> order(JsonMappers.treeOrMissing(text)));
   }
 
   public PeerAttributes traits(PeerId peer) {

@@ -5,7 +5,6 @@ import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardKey;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -21,10 +20,8 @@ public final class ShardKeyMapping {
     JsonNode entries;
     try {
       entries =
-          JsonMappers.PLAIN.readTree(
+          JsonMappers.treeOrMissing(
               disk.read(shard.resolveSibling(CollectionInfoFileWriter.KEY_MAPPING)));
-    } catch (IOException _) {
-      return Optional.empty();
     } catch (StorageException e) {
       e.throwUnlessDamage();
       return Optional.empty();

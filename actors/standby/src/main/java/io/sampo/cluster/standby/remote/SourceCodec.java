@@ -57,11 +57,7 @@ public final class SourceCodec {
 
   /** Returns the message of a REST error, or empty if the body is something else. */
   static Optional<String> readError(byte[] body) {
-    try {
-      return Optional.ofNullable(JSON.readTree(body).at("/status/error").textValue());
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    return Optional.ofNullable(JsonMappers.treeOrMissing(body).at("/status/error").textValue());
   }
 
   /** Parses the text of an integer or UUID id. */

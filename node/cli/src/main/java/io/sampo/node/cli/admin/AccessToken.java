@@ -6,10 +6,9 @@ import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.auth0.jwt.exceptions.JWTDecodeException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
+import io.sampo.runtime.JsonMappers;
 import java.time.Instant;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -39,17 +38,12 @@ public record AccessToken(JsonNode access, @Nullable Instant expiry, @Nullable S
     if (!isToken(credential)) {
       return false;
     }
-    try {
-      var payload = Base64.getUrlDecoder().decode(JWT.decode(credential).getPayload());
-      return new ObjectMapper()
-          .readTree(payload)
-          .path("access")
-          .valueStream()
-          .filter(entry -> entry.path("collection").asText().equals(collection))
-          .anyMatch(entry -> entry.path("shard_keys").size() == 1);
-    } catch (IOException _) {
-      return false;
-    }
+    var payload = Base64.getUrlDecoder().decode(JWT.decode(credential).getPayload());
+    return JsonMappers.treeOrMissing(payload)
+        .path("access")
+        .valueStream()
+        .filter(entry -> entry.path("collection").asText().equals(collection))
+        .anyMatch(entry -> entry.path("shard_keys").size() == 1);
   }
 
   public ObjectNode claims() {

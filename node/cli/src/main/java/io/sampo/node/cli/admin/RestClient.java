@@ -200,7 +200,7 @@ public final class RestClient implements AutoCloseable {
 
   private JsonNode result(HttpRequest.Builder request) {
     var response = receive(request, MAX_RESPONSE_BYTES);
-    var body = response.statusCode() == 200 ? parse(response.body()) : MissingNode.getInstance();
+    var body = response.statusCode() == 200 ? JsonMappers.treeOrMissing(response.body()) : MissingNode.getInstance();
     if (!body.has("result")) {
       throw failure(response);
     }
@@ -277,7 +277,7 @@ public final class RestClient implements AutoCloseable {
       return new AdminException(
           Kind.DENIED, "The proxy requires a valid user and password in HTTP_PROXY or HTTPS_PROXY");
     }
-    var error = parse(response.body()).at("/status/error");
+    var error = JsonMappers.treeOrMissing(response.body()).at("/status/error");
     var kind =
         switch (response.statusCode()) {
           case 401, 403 -> Kind.DENIED;
@@ -304,14 +304,6 @@ public final class RestClient implements AutoCloseable {
             response.uri(),
             response.statusCode(),
             text.substring(0, Math.min(text.length(), MAX_QUOTED_CHARS)));
-  }
-
-  private static JsonNode parse(byte[] body) {
-    try {
-      return JsonMappers.PLAIN.readTree(body);
-    } catch (IOException e) {
-      return MissingNode.getInstance();
-    }
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.sampo.node.cli.importer;
 
-import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -161,16 +160,12 @@ final class OrphanImportReader {
     return keys;
   }
 
-  /** Returns empty if the file is missing, or torn because it is written without a sync. */
+  /** The file is written without a sync, so it may be torn, which gives a missing node. */
   private static Optional<JsonNode> read(Path file) throws IOException {
     if (Files.notExists(file)) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(JsonMappers.PLAIN.readTree(Files.readAllBytes(file)));
-    } catch (JacksonException _) {
-      return Optional.empty();
-    }
+    return Optional.of(JsonMappers.treeOrMissing(Files.readAllBytes(file)));
   }
 
   private static Optional<CollectionConfig> config(JsonNode json, boolean isKeyed) {

@@ -1,6 +1,5 @@
 package io.sampo.node.cli.load;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.collection.CollectionDefinition;
@@ -36,12 +35,7 @@ public record ExportHeader(CollectionDefinition collection, Map<String, String> 
   }
 
   static ExportHeader parse(String text, String file) {
-    JsonNode json;
-    try {
-      json = JsonMappers.PLAIN.readTree(text);
-    } catch (JsonProcessingException e) {
-      json = JsonMappers.PLAIN.missingNode();
-    }
+    var json = JsonMappers.treeOrMissing(text);
     if (json.path("format").asInt() != FORMAT || !json.at("/config/params").isObject()) {
       throw CommandFailure.usage(
           file + " describes its collection in an unknown format",
