@@ -1,12 +1,10 @@
 package io.sampo.http.routes;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * A parsed request target. Repeated and trailing slashes are ignored, and the path is split before
@@ -14,7 +12,6 @@ import java.util.regex.Pattern;
  */
 public record ParsedRequestUri(List<String> segments, Map<String, String> query) {
   private static final String SCHEME_END = "://";
-  private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
   public ParsedRequestUri {
     segments = List.copyOf(segments);
@@ -44,7 +41,7 @@ public record ParsedRequestUri(List<String> segments, Map<String, String> query)
     var segments = new ArrayList<String>();
     for (var segment : path.split("/")) {
       if (!segment.isEmpty()) {
-        segments.add(decode(segment.replace("+", "%2B")));
+        segments.add(LenientUrlParser.decode(segment));
       }
     }
     return segments;
@@ -52,20 +49,14 @@ public record ParsedRequestUri(List<String> segments, Map<String, String> query)
 
   private static Map<String, String> query(String text) {
     var query = new HashMap<String, String>();
-    for (var pair : text.split("&")) {
+    for (var pair : text.replace('+', ' ').split("&")) {
       if (!pair.isEmpty()) {
         int equals = pair.indexOf('=');
         var name = equals < 0 ? pair : pair.substring(0, equals);
         var value = equals < 0 ? "" : pair.substring(equals + 1);
-        query.put(decode(name), decode(value));
+        query.put(LenientUrlParser.decode(name), LenientUrlParser.decode(value));
       }
     }
     return query;
-  }
-
-  /** Decodes escapes, and reads a plus as a space. A percent sign that begins no escape stays. */
-  private static String decode(String text) {
-    var escaped = text.indexOf('%') < 0 ? text : STRAY_PERCENT.matcher(text).replaceAll("%25");
-    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }
 }

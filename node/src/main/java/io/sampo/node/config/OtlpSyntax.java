@@ -1,10 +1,8 @@
 package io.sampo.node.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.sampo.runtime.http.LenientUrlParser;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -64,17 +62,11 @@ final class OtlpSyntax {
     for (var pair : text.split(",", -1)) {
       var parts = pair.split("=", 2);
       if (parts.length == 2 && !parts[0].isBlank()) {
-        pairs.put(parts[0].strip(), decode(parts[1].strip()));
+        pairs.put(parts[0].strip(), LenientUrlParser.decode(parts[1].strip()));
       } else if (!pair.isBlank()) {
         return Optional.empty();
       }
     }
     return Optional.of(pairs);
-  }
-
-  /** A plus, which Base64 has, stands for itself, and so does a percent sign without two digits. */
-  private static String decode(String value) {
-    return URLDecoder.decode(
-        value.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
   }
 }

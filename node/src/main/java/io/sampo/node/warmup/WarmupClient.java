@@ -3,10 +3,9 @@ package io.sampo.node.warmup;
 import io.sampo.cluster.peer.JitWarmupDataSource;
 import io.sampo.grpc.WarmupRequestEncoder;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,7 +35,7 @@ final class WarmupClient implements Closeable {
   WarmupClient(Warmup.Servers servers, JitWarmupDataSource.Target target, List<float[]> vectors)
       throws IOException {
     this.target = target;
-    var name = URLEncoder.encode(target.collection(), StandardCharsets.UTF_8).replace("+", "%20");
+    var name = LenientUrlParser.encodeSegment(target.collection());
     rest = LoopbackRestClient.of(servers, "POST", "/collections/" + name + "/points/query");
 
     for (var vector : vectors) {

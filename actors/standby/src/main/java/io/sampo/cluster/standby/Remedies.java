@@ -1,8 +1,6 @@
 package io.sampo.cluster.standby;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLEncoder;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -44,7 +42,7 @@ final class Remedies {
   }
 
   private static String path(String collection) {
-    return "/collections/" + URLEncoder.encode(collection, UTF_8).replace("+", "%20");
+    return "/collections/" + LenientUrlParser.encodeSegment(collection);
   }
 
   private static String word(String name) {

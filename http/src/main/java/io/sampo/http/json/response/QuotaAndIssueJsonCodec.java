@@ -15,10 +15,9 @@ import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -217,7 +216,7 @@ public final class QuotaAndIssueJsonCodec {
 
   private static IssueReport unindexedField(Issue.UnindexedField issue) {
     var field = issue.field();
-    var path = URLEncoder.encode(issue.collection(), StandardCharsets.UTF_8).replace("+", "%20");
+    var path = LenientUrlParser.encodeSegment(issue.collection());
     var body =
         new TreeMap<>(
             Map.of("field_name", field.text(), "field_schema", JsonEnumNames.of(issue.type())));

@@ -3,6 +3,7 @@ package io.sampo.runtime.http;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -27,6 +28,8 @@ public final class LenientUrlParser {
 
   private static final Pattern ILLEGAL =
       Pattern.compile("%(?!\\p{XDigit}{2})|[^\\w.~!$&'()*+,;=:@/?%-]");
+
+  private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
   private static final int MAX_PORT = 0xFFFF;
 
@@ -58,6 +61,20 @@ public final class LenientUrlParser {
     return ILLEGAL
         .matcher(text)
         .replaceAll(match -> hex.formatHex(match.group().getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Percent-encodes a name as one segment of a path. */
+  public static String encodeSegment(String name) {
+    return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** Decodes escapes as UTF-8. A plus stays, and so does a percent sign that begins no escape. */
+  public static String decode(String text) {
+    if (text.indexOf('%') < 0) {
+      return text;
+    }
+    var escaped = STRAY_PERCENT.matcher(text).replaceAll("%25").replace("+", "%2B");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }
 
   public static boolean hasHttpScheme(URI url) {

@@ -1,5 +1,5 @@
 /**
- * URLs and connections of outgoing HTTP requests. It must not know what is requested. Start with
+ * URLs, and connections of outgoing HTTP requests. It must not know what is requested. Start with
  * {@link HttpConnector}.
  */
 @NullMarked

@@ -11,13 +11,13 @@ import io.sampo.node.cli.failure.InterruptibleWait;
 import io.sampo.node.network.HttpProxy;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.runtime.http.RetryAfter;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.ProxySelector;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -123,7 +123,7 @@ public final class RestClient implements AutoCloseable {
    * interpreted as the parent path.
    */
   public static String segment(String name) {
-    return URLEncoder.encode(name, UTF_8).replace("+", "%20").replace(".", "%2E");
+    return LenientUrlParser.encodeSegment(name).replace(".", "%2E");
   }
 
   public static String collectionPath(String name) {
@@ -200,7 +200,10 @@ public final class RestClient implements AutoCloseable {
 
   private JsonNode result(HttpRequest.Builder request) {
     var response = receive(request, MAX_RESPONSE_BYTES);
-    var body = response.statusCode() == 200 ? JsonMappers.treeOrMissing(response.body()) : MissingNode.getInstance();
+    var body =
+        response.statusCode() == 200
+            ? JsonMappers.treeOrMissing(response.body())
+            : MissingNode.getInstance();
     if (!body.has("result")) {
       throw failure(response);
     }

@@ -1,12 +1,10 @@
 package io.sampo.node.cli.rows;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.sampo.node.cli.failure.CommandFailure;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URLDecoder;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,15 +149,10 @@ final class DataFolder {
   private static void addPartition(String name, Map<String, Object> partition, Set<String> texts) {
     var parts = name.split("=", 2);
     if (parts.length == 2 && !parts[1].equals("__HIVE_DEFAULT_PARTITION__")) {
-      partition.put(decode(parts[0]), decode(parts[1]));
+      partition.put(LenientUrlParser.decode(parts[0]), LenientUrlParser.decode(parts[1]));
       if (!parts[1].matches("0|-?[1-9]\\d{0,17}")) {
-        texts.add(decode(parts[0]));
+        texts.add(LenientUrlParser.decode(parts[0]));
       }
     }
-  }
-
-  private static String decode(String text) {
-    return URLDecoder.decode(
-        text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
   }
 }
