@@ -1,6 +1,8 @@
 package io.sampo.runtime;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Truncates text for error messages and logs. Such text can be long if it quotes a request. */
 public final class ErrorTextTruncator {
@@ -22,6 +24,12 @@ public final class ErrorTextTruncator {
     return text.substring(0, codePointStart(text, retained))
         + GAP
         + text.substring(codePointStart(text, text.length() - retained + 1));
+  }
+
+  /** Joins the first {@code max} items with commas, and summarizes the rest as "and N more". */
+  public static String list(List<?> items, int max) {
+    var first = items.stream().limit(max).map(Object::toString).collect(Collectors.joining(", "));
+    return items.size() > max ? first + " and " + (items.size() - max) + " more" : first;
   }
 
   private static int codePointStart(String text, int index) {

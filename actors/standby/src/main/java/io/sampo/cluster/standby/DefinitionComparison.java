@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.standby.remote.Definition;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.NewVector;
 import java.util.ArrayList;
@@ -35,18 +36,12 @@ final class DefinitionComparison {
     if (parts.isEmpty()) {
       return Optional.empty();
     }
-    var named = String.join(", ", parts.subList(0, Math.min(parts.size(), MAX_NAMED)));
     return Optional.of(
         new Difference(
             Difference.Kind.DEFINITION,
             entry.name(),
-            "Collection `%s` differs from the remote's in %s%s"
-                .formatted(
-                    entry.name(),
-                    named,
-                    parts.size() > MAX_NAMED
-                        ? " and %d more".formatted(parts.size() - MAX_NAMED)
-                        : ""),
+            "Collection `%s` differs from the remote's in %s"
+                .formatted(entry.name(), ErrorTextTruncator.list(parts, MAX_NAMED)),
             null));
   }
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import java.time.Instant;
@@ -302,7 +303,6 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   }
 
   private static String list(List<String> all) {
-    var first = String.join(", ", all.subList(0, Math.min(all.size(), MAX_LISTED)));
-    return all.size() <= MAX_LISTED ? first : first + " and " + (all.size() - MAX_LISTED) + " more";
+    return ErrorTextTruncator.list(all, MAX_LISTED);
   }
 }

@@ -1,9 +1,9 @@
 package io.sampo.node.cli.terminal;
 
+import io.sampo.runtime.ErrorTextTruncator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Formats and measures text for a terminal. */
 public final class TerminalTextFormatter {
@@ -85,10 +85,6 @@ public final class TerminalTextFormatter {
 
   /** Joins the first few items with commas, and summarizes the rest as "and N more". */
   public static String list(List<?> items) {
-    var first =
-        items.stream().limit(MAX_LISTED).map(Object::toString).collect(Collectors.joining(", "));
-    return items.size() > MAX_LISTED
-        ? first + " and " + (items.size() - MAX_LISTED) + " more"
-        : first;
+    return ErrorTextTruncator.list(items, MAX_LISTED);
   }
 }
