@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -47,11 +48,7 @@ final class ChunkedJsonResponseSerializer {
   /** Serializes the first page of results. Throws if the memory budget cannot cover it. */
   ChunkedJsonResponseSerializer(JsonFragmentWriter first, Reservation reservation) {
     memory = ChildMemoryReservation.buffered(reservation);
-    try {
-      generator = Payloads.JSON.createGenerator(new Sink());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    generator = Uncheck.get(() -> Payloads.JSON.createGenerator(new Sink()));
     write(first);
   }
 

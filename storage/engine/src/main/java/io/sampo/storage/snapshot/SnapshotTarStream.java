@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Supplier;
+import org.apache.commons.io.IOUtils;
 
 /**
  * Streams files as the archive that {@link SnapshotWriter} would write, generated on the fly. Opens
@@ -106,15 +107,7 @@ final class SnapshotTarStream extends BulkInputStream {
   @Override
   public long skip(long bytes) throws IOException {
     var buffer = new byte[Math.clamp(bytes, 0, SKIP_BYTES)];
-    long left = bytes;
-    while (left > 0) {
-      int read = read(buffer, 0, (int) Math.min(left, buffer.length));
-      if (read < 0) {
-        break;
-      }
-      left -= read;
-    }
-    return bytes - left;
+    return IOUtils.skip(this, Math.max(bytes, 0), () -> buffer);
   }
 
   @Override

@@ -4,9 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import java.io.IOException;
 import java.io.NotSerializableException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.apache.commons.io.function.Uncheck;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -149,11 +148,7 @@ public final class JournalExtension implements Extension {
 
   /** Verifies the WAL on the device, and acts on any damage. Blocks. */
   public void scrub(ScrubCursor cursor) {
-    try {
-      journal().scrub(cursor);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> journal().scrub(cursor));
   }
 
   private Object deserialize(

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,11 +107,7 @@ public final class NodeQuotaEnforcer {
 
   /** Replaces the quota configuration on all nodes. */
   public CompletionStage<Boolean> change(QuotaConfig config) {
-    try {
-      return store.write(JsonMappers.PLAIN.writeValueAsString(config));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(e);
-    }
+    return store.write(Uncheck.get(() -> JsonMappers.PLAIN.writeValueAsString(config)));
   }
 
   /** Returns the quota configuration and this node's current usage. */

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.commons.io.function.Uncheck;
 
 /** Reads and writes the bodies of point requests. */
 final class PointJsonCodec {
@@ -95,11 +96,7 @@ final class PointJsonCodec {
 
   /** Parses JSON that is known to be well-formed. */
   static JsonNode tree(byte[] json) {
-    try {
-      return MAPPER.readTree(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> MAPPER.readTree(json));
   }
 
   /**

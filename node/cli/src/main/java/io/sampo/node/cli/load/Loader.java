@@ -14,8 +14,6 @@ import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -272,11 +271,7 @@ public final class Loader {
   }
 
   private static JsonNode toTree(LoadPoint point) {
-    try {
-      return JsonMappers.PLAIN.readTree(JsonValues.toBytes(point.json()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> JsonMappers.PLAIN.readTree(JsonValues.toBytes(point.json())));
   }
 
   /**

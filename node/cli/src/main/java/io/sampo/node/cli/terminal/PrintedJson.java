@@ -1,7 +1,6 @@
 package io.sampo.node.cli.terminal;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -10,7 +9,7 @@ import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.runtime.JsonMappers;
-import java.io.UncheckedIOException;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * The JSON that {@code --json} prints: records with snake-case keys and their nulls, and maps with
@@ -33,10 +32,6 @@ final class PrintedJson {
   private PrintedJson() {}
 
   static String of(Object value) {
-    try {
-      return MAPPER.writeValueAsString(value);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> MAPPER.writeValueAsString(value));
   }
 }

@@ -4,11 +4,10 @@ import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.commons.io.function.Uncheck;
 import org.roaringbitmap.RoaringBitmap;
 
 /** A set of rows in an index. Files hold it in the portable Roaring format. */
@@ -82,11 +81,7 @@ interface RowBitmap {
 
   static RoaringBitmap decode(MemorySegment encoded) {
     var rows = new RoaringBitmap();
-    try {
-      rows.deserialize(encoded.asByteBuffer());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> rows.deserialize(encoded.asByteBuffer()));
     return rows;
   }
 
