@@ -5,6 +5,7 @@ import static io.sampo.http.json.JsonValueConverters.union;
 import static java.util.Objects.requireNonNullElse;
 
 import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.ReshardingInfo.Direction;
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
@@ -70,12 +71,6 @@ public final class ClusterOperationReader {
 
   private static boolean isUp(Json direction) {
     return JsonValueConverters.enumValue(direction, Direction.class) == Direction.UP;
-  }
-
-  /** Whether resharding adds or removes shards. */
-  private enum Direction {
-    UP,
-    DOWN
   }
 
   private static UUID uuid(Json json) {
