@@ -40,6 +40,7 @@ import io.sampo.node.tracing.QueuedTraceExporter;
 import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.keyless.ClientScope;
 import io.sampo.runtime.keyless.KeylessClients;
 import io.sampo.runtime.settings.ConfigKey;
@@ -524,25 +525,14 @@ final class Node {
     // Disable keep-alive only after the ports are unbound. Otherwise, clients would reconnect
     // during the unbind, and those new connections would be dropped.
     serving = false;
-    awaitLastRequests(idleDelay);
+    // Requests in transit must arrive before idle connections are closed.
+    SystemScheduler.INSTANCE.waitFor(idleDelay);
     endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));
   }
 
   private static void endAll(
       List<ServerBinding> servers, Function<ServerBinding, CompletionStage<?>> how) {
     servers.stream().map(how).toList().forEach(end -> await(end, "a server"));
-  }
-
-  /**
-   * Sleeps for {@code delay}, so that requests in transit can arrive before idle connections are
-   * closed.
-   */
-  private static void awaitLastRequests(Duration delay) {
-    try {
-      TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private static void await(CompletionStage<?> end, String what) {

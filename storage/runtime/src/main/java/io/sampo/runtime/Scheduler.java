@@ -59,6 +59,24 @@ public interface Scheduler extends Executor {
     return true;
   }
 
+  /** As {@link #pollUntil}, without blocking. The first test runs on the caller's thread. */
+  default CompletableFuture<Boolean> pollAsync(
+      Duration limit, Duration interval, BooleanSupplier condition) {
+    var result = new CompletableFuture<Boolean>();
+    poll(nanoTime() + limit.toNanos(), interval, condition, result);
+    return result;
+  }
+
+  private void poll(
+      long endNanos, Duration interval, BooleanSupplier test, CompletableFuture<Boolean> result) {
+    boolean holds = test.getAsBoolean();
+    if (holds || nanoTime() - endNanos >= 0) {
+      result.complete(holds);
+    } else {
+      later(interval, () -> poll(endNanos, interval, test, result));
+    }
+  }
+
   /**
    * Adds a timeout to a future.
    *

@@ -51,6 +51,20 @@ class SchedulerTest {
   }
 
   @Test
+  void asynchronousPollingEndsWithItsConditionOrAtItsLimit() {
+    var time = new Manual();
+    var checks = new int[1];
+
+    var result = time.pollAsync(Duration.ofDays(1), PAUSE, () -> ++checks[0] == 2);
+    assertThat(result).isNotDone();
+    time.due.remove().run();
+
+    assertThat(result).isCompletedWithValue(true);
+    assertThat(time.pollAsync(Duration.ZERO, PAUSE, () -> false)).isCompletedWithValue(false);
+    assertThat(time.due).isEmpty();
+  }
+
+  @Test
   void aRunThatThrowsIsNotTheLast() {
     var time = new Manual();
     var runs = new int[1];

@@ -244,22 +244,19 @@ record HeartbeatMembershipView(
 
   @Override
   public CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
-    var done = new CompletableFuture<Void>();
-    check(except, index, scheduler.nanoTime() + limit.toNanos(), done);
-    return done;
+    return scheduler
+        .pollAsync(limit, CATALOG_POLL, () -> haveCatalog(except, index))
+        .thenCompose(inTime ->
+            inTime
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(
+                    new TimeoutException("not all peers have the metadata")));
   }
 
-  private void check(
-      Set<PeerId> except, long index, long deadlineNanos, CompletableFuture<Void> done) {
-    if (heartbeats()
+  private boolean haveCatalog(Set<PeerId> except, long index) {
+    return heartbeats()
         .filter(heartbeat -> !except.contains(heartbeat.from().peer()))
         .allMatch(heartbeat ->
-            heartbeat.catalogIndex() >= index || !allows(PeerUse.APPLY, heartbeat.from().peer()))) {
-      done.complete(null);
-    } else if (scheduler.nanoTime() > deadlineNanos) {
-      done.completeExceptionally(new TimeoutException("not all peers have the metadata"));
-    } else {
-      scheduler.later(CATALOG_POLL, () -> check(except, index, deadlineNanos, done));
-    }
+            heartbeat.catalogIndex() >= index || !allows(PeerUse.APPLY, heartbeat.from().peer()));
   }
 }

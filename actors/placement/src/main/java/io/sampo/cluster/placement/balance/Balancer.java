@@ -584,24 +584,14 @@ public final class Balancer {
             ? CompletableFuture.completedStage(true)
             : dependencies.propose().apply(BalancerState.drain(peer, true));
     return ordered.thenCompose(_ -> {
-      var removed = new CompletableFuture<Boolean>();
-      awaitRemoval(peer, deadlineNanos, removed);
-      return removed;
+      var rest = Duration.ofNanos(deadlineNanos - dependencies.scheduler().nanoTime());
+      return dependencies.scheduler().pollAsync(rest, POLL, () -> isGone(peer));
     });
   }
 
   private boolean isGone(PeerId peer) {
     return dependencies.metadata().state().peers().of(peer).isEmpty()
         || (peer.equals(dependencies.self()) && dependencies.removed().getAsBoolean());
-  }
-
-  private void awaitRemoval(PeerId peer, long deadlineNanos, CompletableFuture<Boolean> removed) {
-    boolean gone = isGone(peer);
-    if (gone || dependencies.scheduler().nanoTime() - deadlineNanos >= 0) {
-      removed.complete(gone);
-      return;
-    }
-    dependencies.scheduler().later(POLL, () -> awaitRemoval(peer, deadlineNanos, removed));
   }
 
   /**

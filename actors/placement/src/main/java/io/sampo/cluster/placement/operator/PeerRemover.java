@@ -118,18 +118,7 @@ public record PeerRemover(
   }
 
   private CompletionStage<Boolean> await(PeerId peer, Duration limit) {
-    var complete = new CompletableFuture<Boolean>();
-    poll(() -> isComplete(peer), scheduler.nanoTime() + limit.toNanos(), complete);
-    return complete;
-  }
-
-  private void poll(BooleanSupplier test, long deadlineNanos, CompletableFuture<Boolean> result) {
-    boolean holds = test.getAsBoolean();
-    if (holds || scheduler.nanoTime() - deadlineNanos >= 0) {
-      result.complete(holds);
-    } else {
-      scheduler.later(POLL_INTERVAL, () -> poll(test, deadlineNanos, result));
-    }
+    return scheduler.pollAsync(limit, POLL_INTERVAL, () -> isComplete(peer));
   }
 
   /** A peer that is registered and not leaving has rejoined as another member. */
