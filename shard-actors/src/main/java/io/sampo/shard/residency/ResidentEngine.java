@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -238,13 +237,8 @@ public final class ResidentEngine {
     var late =
         deadline == null ? LATE : new Rejection.Timeout(deadline.operation(), deadline.allowed());
     var step = deadline == null ? ProfileStep.NONE : deadline.profile().begin("open_replica");
-    return step.endAfter(scheduler.within(limit, ready.copy()))
-        .toCompletableFuture()
-        .exceptionallyCompose(failure ->
-            CompletableFuture.failedFuture(
-                Futures.cause(failure) instanceof TimeoutException
-                    ? new RejectedException(late)
-                    : failure));
+    return Futures.explainTimeout(
+        step.endAfter(scheduler.within(limit, ready.copy())), () -> new RejectedException(late));
   }
 
   /**

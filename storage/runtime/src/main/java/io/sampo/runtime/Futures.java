@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,37 +48,28 @@ public final class Futures {
     return all(stages).thenApply(_ -> stages.stream().<T>map(Futures::join).toList());
   }
 
-  /**
-   * Waits for a task, and throws an error or an exception of the expected type as it was thrown.
-   */
-  public static <T, X extends Exception> T await(Future<T> task, Class<X> expected)
-      throws X, InterruptedException {
-    return await(task, expected, expected);
-  }
-
-  /** As {@link #await(Future, Class)}, for a task with two types of exceptions. */
-  public static <T, X extends Exception, Y extends Exception> T await(
-      Future<T> task, Class<X> first, Class<Y> second) throws X, Y, InterruptedException {
-    try {
-      return task.get();
-    } catch (ExecutionException e) {
-      var cause = e.getCause();
-      if (first.isInstance(cause)) {
-        throw first.cast(cause);
-      }
-      if (second.isInstance(cause)) {
-        throw second.cast(cause);
-      }
-      if (cause instanceof Error error) {
-        throw error;
-      }
-      throw new IllegalStateException(e);
-    }
+  /** Replaces a stage's {@code TimeoutException}, which tells a client nothing, with an error. */
+  public static <T> CompletableFuture<T> explainTimeout(
+      CompletionStage<T> stage, Supplier<? extends RuntimeException> error) {
+    return stage
+        .toCompletableFuture()
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                cause(failure) instanceof TimeoutException ? error.get() : failure));
   }
 
   /** Blocks until the stage completes. Throws as {@link CompletableFuture#join} does. */
   public static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
+  }
+
+  /** Joins the stage, and throws a {@code RuntimeException} of it as that was thrown. */
+  public static <T> T joinUnwrapped(CompletionStage<T> stage) {
+    try {
+      return join(stage);
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   /** Joins the stage, or fails with a {@code TimeoutException} as the cause. The stage goes on. */

@@ -6,26 +6,33 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class FuturesTest {
   @Test
-  void awaitThrowsExpectedExceptionsAndErrorsAsTheyWere() throws Exception {
-    assertThat(await(CompletableFuture.completedFuture(7))).isEqualTo(7);
-    for (var failure : List.of(new IOException(), new TimeoutException(), new OutOfMemoryError())) {
-      assertThatThrownBy(() -> await(CompletableFuture.failedFuture(failure))).isSameAs(failure);
-    }
+  void onlyATimeoutIsExplained() {
+    var error = new IllegalStateException();
+    var other = new IOException();
+    var late = CompletableFuture.failedFuture(new TimeoutException()).thenApply(value -> value);
+    var failed = CompletableFuture.failedFuture(other);
+
+    assertThat(Futures.explainTimeout(late, () -> error).exceptionNow()).isSameAs(error);
+    assertThat(Futures.explainTimeout(failed, () -> error).exceptionNow()).isSameAs(other);
   }
 
   @Test
-  void awaitReportsAnyOtherExceptionAsABug() {
-    var failure = new ArithmeticException();
+  void joinUnwrappedLeavesOnlyCheckedExceptionsWrapped() {
+    var unchecked = new ArithmeticException();
+    var checked = new IOException();
 
-    assertThatThrownBy(() -> await(CompletableFuture.failedFuture(failure)))
-        .isInstanceOf(IllegalStateException.class)
-        .hasRootCause(failure);
+    assertThatThrownBy(() -> Futures.joinUnwrapped(CompletableFuture.failedFuture(unchecked)))
+        .isSameAs(unchecked);
+    assertThatThrownBy(() -> Futures.joinUnwrapped(CompletableFuture.failedFuture(checked)))
+        .isInstanceOf(CompletionException.class)
+        .cause()
+        .isSameAs(checked);
   }
 
   @Test
@@ -46,9 +53,5 @@ class FuturesTest {
 
     slow.complete(1);
     assertThat(all.exceptionNow()).isSameAs(failure);
-  }
-
-  private static int await(Future<Integer> task) throws Exception {
-    return Futures.await(task, IOException.class, TimeoutException.class);
   }
 }

@@ -1,11 +1,11 @@
 package io.sampo.storage.io;
 
+import io.sampo.runtime.Futures;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -84,10 +84,6 @@ public final class IncrementalFsync {
 
   /** Waits for the running fsync. The most recent writes may not be durable yet. */
   public void await() {
-    try {
-      forced.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof StorageException failure ? failure : e;
-    }
+    Futures.joinUnwrapped(forced);
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.storage.memory;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
@@ -9,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -362,13 +362,8 @@ public final class MemoryBudget {
     @Override
     public void grow(long bytes) {
       var pending = request(this, checked(bytes), true);
-      if (pending == null) {
-        return;
-      }
-      try {
-        pending.join();
-      } catch (CompletionException e) {
-        throw e.getCause() instanceof RejectedException rejected ? rejected : e;
+      if (pending != null) {
+        Futures.joinUnwrapped(pending);
       }
     }
 

@@ -30,7 +30,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -258,16 +257,14 @@ public record ReshardingRequestHandler(
     if (!wait) {
       return CompletableFuture.completedFuture(new UpdateResult(null, Status.ACKNOWLEDGED));
     }
-    return cleaned
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(_ -> whenKnown(new UpdateResult(null, Status.COMPLETED)))
-        .exceptionallyCompose(failure ->
-            CompletableFuture.failedFuture(
-                Futures.cause(failure) instanceof TimeoutException
-                    ? new RejectedException(new Rejection.Timeout("Shard cleanup", limit))
-                    : failure));
+    var result =
+        cleaned
+            .toCompletableFuture()
+            .copy()
+            .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+            .thenCompose(_ -> whenKnown(new UpdateResult(null, Status.COMPLETED)));
+    return Futures.explainTimeout(
+        result, () -> new RejectedException(new Rejection.Timeout("Shard cleanup", limit)));
   }
 
   private CompletionStage<Void> clean(ReplicaId shard) {

@@ -23,11 +23,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -232,14 +230,9 @@ public record FeedPeers(
 
   /** Waits for a request, which must have a timeout of its own, and throws its error unwrapped. */
   static <T> T join(CompletionStage<T> request) {
-    try {
-      return request.toCompletableFuture().join();
-    } catch (CompletionException e) {
-      var cause = Futures.cause(e);
-      if (cause instanceof TimeoutException) {
-        throw LocalFeed.unavailable("a replica or the metadata did not respond in time");
-      }
-      throw cause instanceof RuntimeException unchecked ? unchecked : e;
-    }
+    return Futures.joinUnwrapped(
+        Futures.explainTimeout(
+            request,
+            () -> LocalFeed.unavailable("a replica or the metadata did not respond in time")));
   }
 }

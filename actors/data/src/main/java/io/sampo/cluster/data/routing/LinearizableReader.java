@@ -19,7 +19,6 @@ import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Reads points by id from one replica of a linearizable shard, and has the {@link CommitVerifier}
@@ -45,15 +44,11 @@ record LinearizableReader(ReplicaId id, ShardRouter router, RouterDependencies d
     long startNanos = dependencies.scheduler().nanoTime();
     attempt(request, deadline, startNanos, 0, result);
     // The verification waits for the replicas' disks, and does not know the deadline.
-    return dependencies
-        .scheduler()
-        .within(Duration.ofNanos(Math.max(0, deadline.atNanos() - startNanos)), result)
-        .exceptionallyCompose(failure ->
-            CompletableFuture.failedFuture(
-                Futures.cause(failure) instanceof TimeoutException
-                    ? new RejectedException(
-                        new Rejection.Timeout(deadline.operation(), deadline.allowed()))
-                    : failure));
+    var limit = Duration.ofNanos(Math.max(0, deadline.atNanos() - startNanos));
+    return Futures.explainTimeout(
+        dependencies.scheduler().within(limit, result),
+        () ->
+            new RejectedException(new Rejection.Timeout(deadline.operation(), deadline.allowed())));
   }
 
   private <A> void attempt(

@@ -1,7 +1,7 @@
 package io.sampo.node.cli.failure;
 
-import io.sampo.runtime.Futures;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /** A wait of a command. Its thread is interrupted only when its work is no longer wanted. */
@@ -26,6 +26,15 @@ public interface InterruptibleWait<T> {
 
   /** Waits for a task, and returns its result or throws its failure. */
   static <T> T resultOf(Future<T> task) {
-    return await(() -> Futures.await(task, RuntimeException.class));
+    try {
+      return task.get();
+    } catch (InterruptedException e) {
+      throw cancel();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    }
   }
 }

@@ -44,7 +44,6 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -225,18 +224,16 @@ public final class ShardServer {
   /** Names the request that timed out, because the exception has no message or useful trace. */
   static <T> CompletionStage<T> describeTimeout(
       RequestEnvelope envelope, CompletionStage<T> response) {
-    return response.exceptionallyCompose(failure -> {
-      if (!(Futures.cause(failure) instanceof TimeoutException)) {
-        return CompletableFuture.failedFuture(failure);
-      }
-      Object request = envelope.ask() instanceof ReadRequest.Read(var read) ? read : envelope.ask();
-      var message =
-          "%s request for shard %d of collection %s timed out"
-              .formatted(
-                  request.getClass().getSimpleName(), envelope.shard(), envelope.collection());
-      LOG.warn("Another peer's {}", message);
-      throw RejectedException.unavailable(message);
-    });
+    return Futures.explainTimeout(response, () -> reportTimeout(envelope));
+  }
+
+  private static RejectedException reportTimeout(RequestEnvelope envelope) {
+    Object request = envelope.ask() instanceof ReadRequest.Read(var read) ? read : envelope.ask();
+    var message =
+        "%s request for shard %d of collection %s timed out"
+            .formatted(request.getClass().getSimpleName(), envelope.shard(), envelope.collection());
+    LOG.warn("Another peer's {}", message);
+    return RejectedException.unavailable(message);
   }
 
   private static ShardResponse rejected(Throwable failure) {
