@@ -164,7 +164,7 @@ class ChainWriterTest {
         var stamp = section.operations().getFirst().stamp();
         if (!known.has(stamp)) {
           logs.add(
-              new LogResult.Operations(section.log(), section.operations(), known.with(stamp), 0));
+              new LogResult.Operations(section.log(), section.operations(), known.with(stamp)));
           next = next.with(Map.of(section.log(), known.with(stamp)));
         }
       }

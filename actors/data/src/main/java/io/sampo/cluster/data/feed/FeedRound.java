@@ -57,7 +57,7 @@ record FeedRound(FeedPlan plan, FeedPeers.Sources sources) {
         .sum();
   }
 
-  static long countLacking(VersionVector known, VersionVector all) {
+  private static long countLacking(VersionVector known, VersionVector all) {
     return known.with(all).size() - known.size();
   }
 }

@@ -72,7 +72,7 @@ final class HistoryFetcher {
     for (var operation : found) {
       known = known.with(operation.stamp());
     }
-    return new LogResult.Operations(log, found, known, FeedRound.countLacking(known, end));
+    return new LogResult.Operations(log, found, known);
   }
 
   /**

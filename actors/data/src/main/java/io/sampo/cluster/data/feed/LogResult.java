@@ -9,8 +9,7 @@ public sealed interface LogResult permits LogResult.Operations, Gap {
    * The next operations. Those of one writer are in order.
    *
    * @param known the reader's position after them
-   * @param pending the number of the log's operations that remain after them
    */
-  record Operations(ShardLog log, List<FeedOperation> operations, VersionVector known, long pending)
+  record Operations(ShardLog log, List<FeedOperation> operations, VersionVector known)
       implements LogResult {}
 }
