@@ -13,7 +13,7 @@ import java.util.Objects;
 /** How a graph search scores rows: by original vectors, quantized vectors or MaxSim. */
 public sealed interface GraphScoringMode {
   /** Returns the estimated single-thread nanoseconds of a graph search with this ef. */
-  long costNanos(NearestQuery query, GraphIndex graph, int ef);
+  long costNanos(GraphIndex graph, int ef);
 
   /** Estimates the bytes of vectors that a graph search with this ef compares. */
   long comparedBytes(NearestQuery query, GraphIndex graph, int ef);
@@ -30,7 +30,7 @@ public sealed interface GraphScoringMode {
   /** Scores rows by their original vectors. */
   record Vectors() implements GraphScoringMode {
     @Override
-    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+    public long costNanos(GraphIndex graph, int ef) {
       return graph.costNanos(ef);
     }
 
@@ -54,7 +54,7 @@ public sealed interface GraphScoringMode {
   /** Scores rows approximately, by their quantized vectors. */
   record Quantized(boolean isRescored) implements GraphScoringMode {
     @Override
-    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+    public long costNanos(GraphIndex graph, int ef) {
       return graph.estimateNanos(ef);
     }
 
@@ -99,7 +99,7 @@ public sealed interface GraphScoringMode {
     }
 
     @Override
-    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+    public long costNanos(GraphIndex graph, int ef) {
       return compared(graph, ef) * (scoring.nanosPerRow() + SearchCostModel.RANDOM_ROW_NANOS);
     }
 

@@ -128,7 +128,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
 
   private long costNanos(int width) {
     double candidateShare = (double) plan.estimate().max() / view.bound();
-    return params.scoringMode().costNanos(query, graph, width)
+    return params.scoringMode().costNanos(graph, width)
         + (long) (candidateShare * TESTS_PER_BEAM_ROW * width * plan.testNanos());
   }
 
