@@ -1,6 +1,7 @@
 package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.peers.ClusterTestBase;
@@ -38,17 +39,17 @@ class HistoryFaultTest extends ClusterTestBase {
   @Tag("long")
   void threePeersLoseNothingWhateverAWriteWaitsFor() {
     var cluster = clusters.cuttable(3).start();
-    assertIsWell(cluster, 0, 2, 1);
-    assertIsWell(cluster, 1, 2, 2);
-    assertIsWell(cluster, 2, 3, 1);
+    assertAll(
+        () -> assertIsWell(cluster, 0, 2, 1),
+        () -> assertIsWell(cluster, 1, 2, 2),
+        () -> assertIsWell(cluster, 2, 3, 1));
   }
 
   @Test
   @Tag("long")
   void fivePeersLoseNoWriteAndResurrectNoPoint() {
     var cluster = clusters.cuttable(5).start();
-    assertIsWell(cluster, 0, 2, 1);
-    assertIsWell(cluster, 1, 3, 2);
+    assertAll(() -> assertIsWell(cluster, 0, 2, 1), () -> assertIsWell(cluster, 1, 3, 2));
   }
 
   /** Its two rounds restore about 60 times, which can take over 10 minutes on a busy machine. */
