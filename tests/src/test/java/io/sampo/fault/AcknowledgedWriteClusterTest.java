@@ -301,14 +301,15 @@ class AcknowledgedWriteClusterTest extends SharedClusterTestBase {
   }
 
   /** Returns a request that inserts the point with the peer's number plus one, or gets 409. */
-  private Request claim(ReplicatedCollection collection, Peer peer, long point, String ordering) {
+  private static Request claim(
+      ReplicatedCollection collection, Peer peer, long point, String ordering) {
     return new PointWrite(Kind.INSERT, Set.of(point), peer.number() + 1, 0)
         .request(collection.name(), "wait=true&timeout=2&ordering=" + ordering)
         .requiringChange();
   }
 
   /** Alternates between the orderings. */
-  private String ordering(long point) {
+  private static String ordering(long point) {
     return List.of("weak", "medium", "strong").get((int) (point % 3));
   }
 

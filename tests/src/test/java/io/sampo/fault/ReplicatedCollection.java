@@ -26,6 +26,9 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   private static final int BATCH = 2_000;
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(30);
 
+  /** Scroll limit, larger than any test collection. */
+  private static final int ALL = 10_000;
+
   /** Creates a collection and waits until all of its replicas are Active. */
   static ReplicatedCollection create(LocalCluster cluster, int shards, int copies, int factor) {
     return create(cluster, shards, copies, factor, "null");
@@ -176,7 +179,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
 
   /** Returns all points, or empty if the request fails. */
   Optional<Map<Long, ExpectedPoint>> scroll(Rest peer) {
-    var body = "{'limit': 10000, 'with_payload': true, 'with_vector': true}";
+    var body = "{'limit': %d, 'with_payload': true, 'with_vector': true}".formatted(ALL);
     return ExpectedPoint.in(peer.within(RESPONSE_LIMIT).post(path() + "/points/scroll", body));
   }
 

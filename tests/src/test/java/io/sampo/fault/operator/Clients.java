@@ -127,14 +127,14 @@ final class Clients implements AutoCloseable {
       int least = required.cardinality();
       Breach.LOST.unless(
           counted >= least,
-          "%s counts %d in %s, of %d acknowledged",
+          "%s counts %d in %s, of %d acknowledged points",
           through,
           counted,
           target,
           least);
       var missing = missing(through, target, required);
-      missing.ifPresent(
-          ids -> Breach.LOST.unless(ids.isEmpty(), "%s lacks %s of %s", through, ids, target));
+      missing.ifPresent(ids ->
+          Breach.LOST.unless(ids.isEmpty(), "%s lacks the points %s of %s", through, ids, target));
       return missing.isPresent();
     });
   }

@@ -15,7 +15,6 @@ import org.apache.commons.io.function.Uncheck;
  * which an operator recovers by the advice of Sampo. The first violation ends it.
  */
 public final class OperatorRound {
-
   /** Batches per target before the first step, so that every shard has points. */
   private static final int FIRST_BATCHES = 5;
 
