@@ -38,8 +38,10 @@ public final class FaultRunner {
         switch (options.kind) {
           case LIFETIME, READS -> Lifetime.run(options, folder);
           case SOAK, HISTORY, OPERATOR, HEALTH, CALM -> new Soak(options, folder, out).run();
-          case MIXED -> onBothBuilds(options, folder, builds -> builds.run(options.seed()));
-          case UPGRADE -> onBothBuilds(options, folder, MixedBuilds::upgradeInTurn);
+          case MIXED ->
+              onBothBuilds(
+                  options, folder, cluster -> new MixedBuilds(cluster).run(options.seed()));
+          case UPGRADE -> onBothBuilds(options, folder, RollingUpgrade::run);
           case MALFORMED -> BadRequests.run(options, folder);
         };
     // The previous release responds with 500 to any outage.
@@ -59,11 +61,11 @@ public final class FaultRunner {
   }
 
   /** Runs a test on three unstarted peers of the released build. */
-  private static boolean onBothBuilds(Options options, Path folder, Predicate<MixedBuilds> test) {
+  private static boolean onBothBuilds(Options options, Path folder, Predicate<LocalCluster> test) {
     Options.require(options.launcher.isPresent(), "--launcher must name the released build");
     try (var cluster = LocalCluster.direct(folder, 3)) {
       cluster.peers().forEach(peer -> peer.process().launcher(options.launcher.orElseThrow()));
-      return test.test(new MixedBuilds(cluster));
+      return test.test(cluster);
     }
   }
 }

@@ -11,6 +11,7 @@ import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
 import io.sampo.harness.Workers;
 import io.sampo.peers.CollectionLedger;
+import io.sampo.peers.CollectionWriters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.time.Duration;
@@ -123,9 +124,10 @@ final class HistoryRound {
     leaving.ifPresent(staying::remove);
     leaving.ifPresent(round.operator::planDrain);
     var changes = new RoundChanges(round.collection, staying, settings.seed());
-    var backups = new RoundBackups(round.collection, settings.seed());
+    var backups = new RoundBackups(round.collection);
     round.attempt(backups::schedule);
-    round.attempt(backups::awaitBase);
+    var moments = new RoundMoments(round.collection, settings.seed());
+    round.attempt(moments::begin);
     var tenant = new IdleTenant(cluster, staying, settings.seed());
     return round.run(
         staying,
@@ -134,8 +136,7 @@ final class HistoryRound {
           round.checkCollections();
           round.checkChanges(changes, leaving.isPresent());
           boolean isTimed = round.clocks.jumps() == 0;
-          int restored =
-              backups.restoreMoments(round.history, POINTS, isTimed, leaving.isPresent());
+          int restored = moments.restore(round.history, POINTS, isTimed, leaving.isPresent());
           round.counts.add(isTimed ? "restore_moment" : "restore_untimed_moment", restored);
           round.restoreEach(backups);
           round.counts.add("fork", tenant.check());
@@ -187,7 +188,7 @@ final class HistoryRound {
   }
 
   private void operate(RoundBackups backups, IdleTenant tenant, RoundChanges changes) {
-    try (var workers = collections.startClients(cluster, 1, METADATA_PAUSE)) {
+    try (var workers = CollectionWriters.start(cluster, collections, 1, METADATA_PAUSE)) {
       changes.start(workers);
       operator.start(workers);
       tenant.start(workers);

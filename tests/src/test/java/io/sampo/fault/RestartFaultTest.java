@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.CollectionLedger;
-import io.sampo.peers.LocalCluster;
-import io.sampo.peers.Peer;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests restarting a peer, also after the cluster metadata changed in its absence. */
-@Tag("extended")
+/** Tests restarting a peer after the cluster metadata changed in its absence. */
+@Tag("long")
 class RestartFaultTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int COLLECTIONS = 30;
@@ -21,32 +18,6 @@ class RestartFaultTest extends ClusterTestBase {
   private static final int ENTRIES = 300;
 
   @Test
-  void aTerminatedPeerExitsWithZeroAndRejoins() {
-    var cluster = clusters.shared();
-    assertRestartsCleanly(cluster, List.of(cluster.leader()));
-  }
-
-  @Test
-  @Tag("long")
-  void survivesARollingRestart() {
-    var cluster = clusters.started(3);
-    assertRestartsCleanly(cluster, cluster.peers());
-    assertThat(cluster.peers()).noneMatch(peer -> peer.logs(" ERROR "));
-  }
-
-  private static void assertRestartsCleanly(LocalCluster cluster, List<Peer> peers) {
-    var earlierErrors = cluster.logged(" ERROR ");
-    for (var peer : peers) {
-      assertThat(peer.terminate()).as("%s", peer).isZero();
-      cluster.awaitHealth();
-      peer.start();
-      cluster.awaitHealth();
-    }
-    assertThat(cluster.logged(" ERROR ")).isEqualTo(earlierErrors);
-  }
-
-  @Test
-  @Tag("long")
   void aPeerIsReadyThoughCollectionsItOpensWereDeletedMeanwhile() {
     var cluster = clusters.started(3);
     var ledger = new CollectionLedger();
@@ -65,7 +36,6 @@ class RestartFaultTest extends ClusterTestBase {
   }
 
   @Test
-  @Tag("long")
   void aPeerThatMissedMoreThanTheLogKeepsCatchesUp() {
     var cluster = clusters.started(3);
     var ledger = new CollectionLedger();

@@ -1,37 +1,25 @@
 package io.sampo.fault;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
 import io.sampo.harness.Request;
 import io.sampo.harness.Response;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.LongSummaryStatistics;
-import java.util.Map;
-import java.util.Random;
-import java.util.concurrent.TimeUnit;
 
-/**
- * The scheduled backups and the archive of a round, in a store that all peers share. A restored
- * backup or moment is a read for the history.
- */
+/** The scheduled backups of a round, in a store that all peers share. */
 final class RoundBackups {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
-  private static final int MOMENTS = 25;
 
   /** A backup is a read of all points between two values of {@code System.nanoTime}. */
   record Taken(String name, long begin, long end) {}
 
   private final ReplicatedCollection collection;
   private final LocalCluster cluster;
-  private final Random random;
   private final WallClock clock = new WallClock();
 
-  RoundBackups(ReplicatedCollection collection, long seed) {
-    this.random = new Random(seed * 52_361L);
+  RoundBackups(ReplicatedCollection collection) {
     this.collection = collection;
     this.cluster = collection.cluster();
   }
@@ -97,76 +85,6 @@ final class RoundBackups {
         .toList();
   }
 
-  private record Range(long fromMillis, long toMillis) {}
-
-  /** Waits for the first base, so that the whole round can be restored. */
-  void awaitBase() {
-    cluster.awaitTrue("a base backup", () -> !ranges().isEmpty());
-    clock.compare();
-  }
-
-  /**
-   * Adds the points of each moment to the history, and returns the number of moments.
-   *
-   * @param isTimed false if clocks were skewed, so that a moment may be any time of the round
-   * @param mayLoseHistory whether a peer has left with its WAL, which permits a gap
-   */
-  int restoreMoments(History history, List<Long> points, boolean isTimed, boolean mayLoseHistory) {
-    clock.compare();
-    long lastWrite = history.writes().stream().mapToLong(RecordedWrite::begin).max().orElseThrow();
-    long endMillis = clock.earliestMillis(lastWrite);
-    var ranges =
-        cluster.await(
-            "an archive of the whole round",
-            this::ranges,
-            all -> all.stream().anyMatch(range -> range.toMillis() > endMillis));
-    if (ranges.size() > 1) {
-      var gaps = "the archive has gaps: " + anyPeer().get("/archives");
-      if (isTimed && !mayLoseHistory) {
-        throw new AssertionError(gaps);
-      }
-      System.out.println(gaps);
-    }
-    var moments =
-        random
-            .longs(Math.min(ranges.getFirst().fromMillis(), endMillis), endMillis + 1)
-            .limit(1000L * MOMENTS)
-            .filter(millis ->
-                ranges.stream()
-                    .anyMatch(range -> range.fromMillis() <= millis && millis <= range.toMillis()))
-            .limit(MOMENTS)
-            .toArray();
-    for (long millis : moments) {
-      var found = restoreMoment(millis, points);
-      long begin = isTimed ? clock.earliestNanos(millis) : Long.MIN_VALUE;
-      long end = isTimed ? clock.latestNanos(millis) : System.nanoTime();
-      history.add(points, found, begin, end, false, "moment " + Instant.ofEpochMilli(millis));
-    }
-    return moments.length;
-  }
-
-  private Map<Long, ExpectedPoint> restoreMoment(long millis, List<Long> points) {
-    var copy = new ReplicatedCollection(cluster, collection.name() + "-moment", 0, 0);
-    var body = Json.object("collection", collection.name(), "at", millis, "as", copy.name());
-    anyPeer().call("POST", "/restores", body.toString());
-    var found = copy.awaitPoints(anyPeer(), points);
-    anyPeer().delete(copy.path() + "?timeout=60").require(200);
-    return found;
-  }
-
-  private List<Range> ranges() {
-    return anyPeer().get("/archives").ifOk().stream()
-        .flatMap(all -> Json.where(all, "collection", collection.name()))
-        .flatMap(archive -> archive.path("ranges").valueStream())
-        .map(range ->
-            new Range(WallClock.millis(range.path("from")), WallClock.millis(range.path("to"))))
-        .toList();
-  }
-
-  private Peer anyPeer() {
-    return cluster.peer(random.nextInt(cluster.peers().size()));
-  }
-
   private Response send(Peer peer, String method, String path) {
     return cluster.insist(peer, Request.of(method, path, ""));
   }
@@ -177,40 +95,5 @@ final class RoundBackups {
 
   private static String path(Taken backup) {
     return "/backups/" + backup.name();
-  }
-
-  /** Translates the times with which peers stamp writes and backups to those of a history. */
-  private static final class WallClock {
-    /** Covers the rounding of times to milliseconds. */
-    private static final long ROUNDING_NANOS = Duration.ofMillis(2).toNanos();
-
-    /** Bounds of the monotonic clock minus the wall clock. */
-    private final LongSummaryStatistics offset = new LongSummaryStatistics();
-
-    /**
-     * Compares the two clocks, which must happen before and after the times that are translated.
-     */
-    void compare() {
-      long before = System.nanoTime();
-      long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-      offset.accept(before - wall);
-      offset.accept(System.nanoTime() - wall);
-    }
-
-    long earliestNanos(long millis) {
-      return TimeUnit.MILLISECONDS.toNanos(millis) + offset.getMin() - ROUNDING_NANOS;
-    }
-
-    long latestNanos(long millis) {
-      return TimeUnit.MILLISECONDS.toNanos(millis) + offset.getMax() + ROUNDING_NANOS;
-    }
-
-    long earliestMillis(long nanos) {
-      return TimeUnit.NANOSECONDS.toMillis(nanos - offset.getMax());
-    }
-
-    static long millis(JsonNode time) {
-      return Instant.parse(time.asText()).toEpochMilli();
-    }
   }
 }

@@ -47,10 +47,10 @@ public final class Lifetime {
     long began = System.nanoTime();
     if (races) {
       // A race depends on timing, so it is not shrunk. Each finding is a single request anyway.
-      Race.runAll(folder, options, results);
+      RaceRunner.run(folder, options, results);
     } else if (options.sites == 2) {
       // A seed shares the steps of its sites with others, so it cannot be shrunk alone.
-      Sites.run(folder, options, results);
+      SiteRunner.run(folder, options, results);
     } else {
       live(folder, options, results);
     }

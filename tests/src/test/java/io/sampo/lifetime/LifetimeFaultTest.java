@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Dice;
 import io.sampo.harness.Options;
-import io.sampo.lifetime.RaceReport.Tally;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./dev faults lifetime} and {@code ./dev faults reads} with fixed seeds. */
+/** Runs {@code ./dev faults lifetime} with fixed seeds. */
 @Tag("extended")
 class LifetimeFaultTest {
   /** The steps that so few seeds could miss. */
@@ -115,17 +114,6 @@ class LifetimeFaultTest {
     run(options, plans);
   }
 
-  @Test
-  @Tag("long")
-  void everyCopyEqualsTheModelOrSaysThatItDoesNot() {
-    var options = Options.parse("lifetime --sites 2 --seeds 5");
-    var results = new Results(folder);
-
-    Sites.run(folder, options, results);
-
-    results.assertNone(options);
-  }
-
   private void run(String arguments) {
     var options = Options.parse(arguments);
     run(options, Plan.all(options));
@@ -143,28 +131,5 @@ class LifetimeFaultTest {
       assertThat(runner.restarts()).isPositive();
       return runner.servers.usedRoutes();
     }
-  }
-
-  @Test
-  void readsAreRightBesideWritesAndAResharding() {
-    assertThat(race(4, 1)).containsExactly(RacePlan.Event.RESHARD);
-  }
-
-  @Test
-  @Tag("long")
-  void readsAreRightThroughEveryEvent() {
-    assertThat(race(20, 4)).contains(RacePlan.Event.values());
-  }
-
-  /** Runs races on three peers, and returns their events. */
-  private List<RacePlan.Event> race(int from, int seeds) {
-    var options =
-        Options.parse("reads --steps 105 --peers 3 --seed %d --seeds %d".formatted(from, seeds));
-    var results = new Results(folder);
-    var reports = Race.runAll(folder, options, results);
-    results.assertNone(options);
-    assertThat(reports).anyMatch(report -> report.count(Tally.OVER_GRPC) > 0);
-    assertThat(reports).anyMatch(report -> report.count(Tally.OVER_ONE_MIB) > 0);
-    return reports.stream().map(report -> report.plan.event()).toList();
   }
 }

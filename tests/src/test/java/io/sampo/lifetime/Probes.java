@@ -82,7 +82,7 @@ final class Probes {
     for (var place : model.matching(key, Condition.ALL)) {
       var value = model.point(place).vectors().get(name);
       if (value != null) {
-        shape.score(query, value.stored()).ifPresent(score -> expected.put(place, score));
+        Scores.of(shape, query, value.stored()).ifPresent(score -> expected.put(place, score));
       }
     }
     boolean exact = dice.oneIn(2) || !(shape.isSparse() || life.traits.cold());
@@ -97,7 +97,7 @@ final class Probes {
     double scale = expected.values().stream().mapToDouble(Math::abs).max().orElse(0);
     for (var hit : exact && !weighted ? hits : List.<JsonNode>of()) {
       double score = expected.getOrDefault(life.placeOf(hit), 0.0);
-      if (Math.abs(hit.path("score").asDouble() - score) > shape.scoreTolerance(query, scale)) {
+      if (Math.abs(hit.path("score").asDouble() - score) > Scores.tolerance(shape, query, scale)) {
         throw new Violation(
             "a score differs", "%s of %s for %s, expected %s".formatted(hit, shape, query, score));
       }

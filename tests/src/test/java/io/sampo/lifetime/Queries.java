@@ -110,7 +110,8 @@ final class Queries {
       case RERANK -> {
         prefetch(dice.between(1, 2), Math.min(wanted, MAX_RERANKED));
         var options = Json.object("field", "text");
-        body.set("query", Json.object("text", "q", "model", Race.RERANKER, "options", options));
+        body.set(
+            "query", Json.object("text", "q", "model", RaceRunner.RERANKER, "options", options));
         yield version -> List.of((double) version.relevance());
       }
       case NONE -> byId(Order.ID);

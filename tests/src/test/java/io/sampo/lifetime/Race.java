@@ -1,18 +1,14 @@
 package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.contract.MockModelServer;
 import io.sampo.harness.Dice;
 import io.sampo.harness.Json;
-import io.sampo.harness.Options;
 import io.sampo.harness.Response;
 import io.sampo.harness.Violation;
 import io.sampo.harness.Waits;
 import io.sampo.lifetime.RaceReport.Tally;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -48,7 +44,6 @@ final class Race {
           "group", "'integer'",
           "rank", "'integer'",
           "text", "{'type': 'text', 'scoring': true}");
-  static final String RERANKER = "mock/ranker";
 
   private final RacePlan plan;
   private final Servers servers;
@@ -61,7 +56,7 @@ final class Race {
   private final Results results;
   private final Queue<Reads.Card> deck = new ArrayDeque<>();
 
-  private Race(RacePlan plan, Servers servers, GrpcReads grpc, Results results) {
+  Race(RacePlan plan, Servers servers, GrpcReads grpc, Results results) {
     this.results = results;
     this.plan = plan;
     this.servers = servers;
@@ -71,38 +66,6 @@ final class Race {
     versions = new Versions(plan.points());
     events = new RaceEvents(plan, collection, servers, dice.fork());
     report = new RaceReport(plan);
-  }
-
-  /**
-   * Runs all seeds on shared servers, and prints the report of each at its end. A race that kills a
-   * peer runs alone.
-   */
-  static List<RaceReport> runAll(Path folder, Options options, Results results) {
-    try (var models = new MockModelServer();
-        var servers = new Servers(folder, options.peers(), false, options.omits("cluster"));
-        var grpc = new GrpcReads(servers)) {
-      servers.set("inference.providers.mock.url", models.url());
-      servers.set("inference.providers.mock.rerank_models", "ranker");
-      servers.start();
-      grpc.connect();
-      var slots = new Semaphore(options.parallel());
-      var races = new ArrayList<CompletableFuture<RaceReport>>();
-      for (long seed : options.seeds().toArray()) {
-        var plan = RacePlan.draw(seed, options);
-        int needed = plan.event() == RacePlan.Event.KILL ? options.parallel() : 1;
-        slots.acquireUninterruptibly(needed);
-        var race = Waits.start(new Race(plan, servers, grpc, results)::run);
-        races.add(
-            race.whenComplete((report, _) -> {
-              models.drainCalls();
-              System.out.println(report);
-              slots.release(needed);
-            }));
-      }
-      var reports = races.stream().map(Waits::join).toList();
-      results.addErrors(servers);
-      return reports;
-    }
   }
 
   RaceReport run() {

@@ -7,9 +7,7 @@ import io.sampo.harness.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What a named vector is, apart from its changeable settings. */
@@ -110,52 +108,5 @@ record Shape(Kind kind, int size, String distance, String datatype) {
 
   static double length(double[] row) {
     return Math.sqrt(Arrays.stream(row).map(number -> number * number).sum());
-  }
-
-  /** Returns the exact score, or empty for a sparse vector that shares no index with the query. */
-  Optional<Double> score(JsonNode query, JsonNode stored) {
-    if (isSparse()) {
-      var indices = Json.elements(stored.path("indices"));
-      return IntStream.range(0, query.path("indices").size())
-          .filter(i -> indices.contains(query.path("indices").path(i)))
-          .mapToObj(i ->
-              query.path("values").path(i).asDouble()
-                  * stored
-                      .path("values")
-                      .path(indices.indexOf(query.path("indices").path(i)))
-                      .asDouble())
-          .reduce(Double::sum);
-    }
-    boolean cosine = distance.equals("Cosine");
-    var rows = rows(stored, cosine);
-    double sum = 0;
-    for (var one : rows(query, cosine)) {
-      sum += rows.stream().mapToDouble(row -> similarity(one, row)).max().orElseThrow();
-    }
-    return Optional.of(
-        switch (distance) {
-          case "Euclid" -> Math.sqrt(-sum);
-          case "Manhattan" -> -sum;
-          default -> sum;
-        });
-  }
-
-  private double similarity(double[] one, double[] other) {
-    double sum = 0;
-    for (int i = 0; i < one.length; i++) {
-      sum +=
-          switch (distance) {
-            case "Euclid" -> -Math.pow(one[i] - other[i], 2);
-            case "Manhattan" -> -Math.abs(one[i] - other[i]);
-            default -> one[i] * other[i];
-          };
-    }
-    return sum;
-  }
-
-  /** Returns the error that rounding can cause, if the largest score is {@code scale}. */
-  double scoreTolerance(JsonNode query, double scale) {
-    int rows = kind == Shape.Kind.MULTI ? query.size() : 1;
-    return (0.001 + tolerance()) * Math.max(rows, scale);
   }
 }

@@ -1,12 +1,7 @@
 package io.sampo.lifetime;
 
-import com.google.common.collect.Lists;
-import io.sampo.harness.Dice;
-import io.sampo.harness.Options;
 import io.sampo.harness.Waits;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -26,7 +21,7 @@ final class Sites implements AutoCloseable {
   private volatile String step = "";
 
   /** Creates sites that are not started. */
-  private Sites(Path folder, List<Plan> plans, Results results) {
+  Sites(Path folder, List<Plan> plans, Results results) {
     this.results = results;
     this.folder = folder;
     primary = new Site(folder, "east");
@@ -38,43 +33,6 @@ final class Sites implements AutoCloseable {
         new Lives(
             plans.stream().map(plan -> new SiteLife(plan, primary)).toList(),
             (one, cause) -> results.add(one.fail(step, cause)));
-  }
-
-  /** Runs {@code ./dev faults lifetime --sites 2}: each group of seeds on sites of its own. */
-  static void run(Path folder, Options options, Results results) {
-    for (var plans : Lists.partition(Plan.all(options), options.parallel())) {
-      long seed = plans.getFirst().seed();
-      try (var sites = new Sites(folder.resolve("from-" + seed), plans, results)) {
-        sites.takeSteps(options, new Dice(seed));
-        sites.both().forEach(site -> results.addErrors(site.servers));
-      }
-    }
-  }
-
-  private void takeSteps(Options options, Dice dice) {
-    var steps = new ArrayList<>(dice.shuffled(List.of(SiteStep.values())));
-    steps.removeIf(options::omits);
-    steps.sort(Comparator.comparing(step -> step == SiteStep.SECOND_PEER));
-    try {
-      take("START", this::start);
-      for (var next : steps) {
-        if (!lives.living().isEmpty()) {
-          take(next.name(), () -> next.action.accept(this, dice.fork()));
-        }
-      }
-    } catch (RuntimeException e) {
-      lives.failAll(e);
-    }
-  }
-
-  /** Runs a step, under the name that failures are reported in. */
-  private void take(String name, Runnable action) {
-    long began = System.nanoTime();
-    step = name;
-    lives.forEach(one -> one.life().client.note("# " + name + " with " + primary.name + " first"));
-    action.run();
-    checkCopies();
-    System.out.printf("%s took %d s%n", name, Waits.since(began).toSeconds());
   }
 
   Site primary() {
@@ -96,7 +54,7 @@ final class Sites implements AutoCloseable {
   }
 
   /** Starts the sites and the lives. */
-  private void start() {
+  void start() {
     onBoth(Servers::start);
     operator.follow(List.of());
     lives.forEach(SiteLife::create);
@@ -104,6 +62,12 @@ final class Sites implements AutoCloseable {
 
   void onBoth(Consumer<Servers> action) {
     Waits.inParallel(both(), site -> action.accept(site.servers));
+  }
+
+  /** Names the step that failures are reported in. */
+  void begin(String name) {
+    step = name;
+    lives.forEach(one -> one.life().client.note("# " + name + " with " + primary.name + " first"));
   }
 
   /** Lets each life take the next part of its plan. */

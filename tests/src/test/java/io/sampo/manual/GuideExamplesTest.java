@@ -3,7 +3,6 @@ package io.sampo.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.qdrant.client.QdrantClient;
-import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.MockModelServer;
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Follows the pages for application developers, most of them against one server. */
+/** Follows the pages for application developers against one server. */
 class GuideExamplesTest {
   private static final List<String> CURL_GUIDES =
       List.of(
@@ -30,7 +29,6 @@ class GuideExamplesTest {
           "docs/guides/hybrid-search.md",
           "docs/guides/recommendations.md",
           "docs/guides/explain.md");
-  private static final String TENANTS_GUIDE = "docs/guides/multitenancy.md";
 
   @AutoClose private static MockModelServer models;
   @AutoClose private static SampoProcess server;
@@ -67,24 +65,6 @@ class GuideExamplesTest {
     new ExampleRunner(directory, server).run(page);
   }
 
-  /** This guide needs a single peer with an API key. */
-  @Test
-  @Tag("long")
-  void multitenancyExamplesWork(@TempDir Path directory) throws Exception {
-    var port = Integer.toString(FreePortAllocator.next());
-    var environment =
-        Map.of(
-            "QDRANT__CLUSTER__ENABLED", "true",
-            "QDRANT__CLUSTER__P2P__HOST", "127.0.0.1",
-            "QDRANT__CLUSTER__P2P__PORT", port,
-            "QDRANT_URI", "http://127.0.0.1:" + port,
-            "QDRANT__SERVICE__API_KEY", "secret",
-            "QDRANT__SERVICE__JWT_RBAC", "true");
-    try (var peer = SampoProcess.start(directory, environment)) {
-      new ExampleRunner(directory, peer).run(TENANTS_GUIDE);
-    }
-  }
-
   @Test
   void javaGuideNamesTheTestedClient() throws IOException {
     var jar = QdrantClient.class.getProtectionDomain().getCodeSource().getLocation().getPath();
@@ -100,7 +80,8 @@ class GuideExamplesTest {
           files
               .filter(file -> ExampleRunner.hasExamples(Page.read(file)))
               .map(file -> Page.ROOT.relativize(file).toString())
-              .filter(page -> !CURL_GUIDES.contains(page) && !page.equals(TENANTS_GUIDE))
+              .filter(page ->
+                  !CURL_GUIDES.contains(page) && !page.equals(MultitenancyExamplesTest.PAGE))
               .sorted();
       var others = Stream.of("docs/reference/collection-settings.md");
       return Stream.concat(others, guides).toList();

@@ -3,27 +3,18 @@ package io.sampo.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Response;
-import io.sampo.harness.Waits;
-import io.sampo.harness.Workers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * Records the outcomes of creating and deleting uniquely named collections, for comparison with
  * what peers list. Thread-safe.
  */
 public final class CollectionLedger {
-  /** The server-side timeout of each operation. */
-  private static final Duration LIMIT = Duration.ofSeconds(5);
-
-  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
-
   /** The expected state of one collection. */
   private enum ExpectedState {
     PRESENT,
@@ -111,28 +102,5 @@ public final class CollectionLedger {
   public void check(LocalCluster cluster) {
     cluster.awaitHealth();
     assertThat(settle(cluster.awaitSameCollections())).isEmpty();
-  }
-
-  /**
-   * Starts clients that create uniquely named collections on all peers in turn, and delete every
-   * second one. They pause after each collection to leave the CPU to others.
-   */
-  public Workers startClients(LocalCluster cluster, int clients, Duration pause) {
-    var workers = new Workers();
-    IntStream.range(0, clients)
-        .forEach(first -> workers.repeat(pause, turn -> write(cluster, first + (int) turn)));
-    return workers;
-  }
-
-  private void write(LocalCluster cluster, int turn) {
-    var peers = cluster.peers();
-    var name = cluster.newName();
-    var response = peers.get(turn % peers.size()).create(name, LIMIT);
-    created(name, response);
-    if (!response.isOk()) {
-      Waits.pause(PAUSE_AFTER_FAILURE);
-    } else if (turn % 2 == 0) {
-      deleted(name, peers.get((turn + 1) % peers.size()).drop(name, LIMIT));
-    }
   }
 }

@@ -1,25 +1,17 @@
 package io.sampo.fault.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.harness.Json;
 import io.sampo.harness.Layout;
 import java.net.URI;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
-/**
- * The steps about where copies are kept, also when a peer with special duties returns with an empty
- * volume. Each works on a collection of its own, and deletes it.
- */
+/** The steps about where copies are kept. Each works on a collection of its own, and deletes it. */
 final class CopySteps {
   static final String NAME = "copies";
   static final String PATH = "/collections/" + NAME;
   private static final String KEY = "'shard_key': 'site'";
   private static final int POINTS = 60;
-  private static final int SHARDS = 4;
 
   private CopySteps() {}
 
@@ -60,7 +52,7 @@ final class CopySteps {
     MemberSteps.drain(scene, listener);
   }
 
-  private static Machine addListener(Scene scene) {
+  static Machine addListener(Scene scene) {
     var deployment = scene.deployment();
     var normal = scene.anyMachine();
     var listener = deployment.add();
@@ -80,7 +72,7 @@ final class CopySteps {
     return listener;
   }
 
-  private static void awaitListenerReplicas(Scene scene, long peer, int shards) {
+  static void awaitListenerReplicas(Scene scene, long peer, int shards) {
     awaitLayout(
         scene,
         Breach.LOST,
@@ -147,7 +139,7 @@ final class CopySteps {
         layout -> !layout.isChanging() && layout.shards() == shards);
   }
 
-  private static List<URI> takeSnapshots(Scene scene, List<Machine> sources) {
+  static List<URI> takeSnapshots(Scene scene, List<Machine> sources) {
     var deployment = scene.deployment();
     return sources.stream()
         .map(source ->
@@ -157,7 +149,7 @@ final class CopySteps {
   }
 
   /** Restores the snapshots into a new collection, and then again over later points. */
-  private static void restore(Scene scene, List<URI> locations) {
+  static void restore(Scene scene, List<URI> locations) {
     var deployment = scene.deployment();
     deployment.delete(PATH);
     for (int pass = 0; pass < 2; pass++) {
@@ -181,80 +173,5 @@ final class CopySteps {
     kind.ifLasting(() ->
         Deployment.first(scene.deployment().serving(), it -> it.layoutUnless(NAME, condition))
             .map(layout -> otherwise + ": " + layout));
-  }
-
-  /** Replaces one of the two peers on which a shard key is placed. */
-  static void replacePlacedPeer(Scene scene) {
-    var victim = scene.anyMachine();
-    long old = victim.id().orElseThrow();
-    long partner = scene.anyOther(victim).id().orElseThrow();
-    // A peer that has lost a shard's only replica must be removed, and then has no heir.
-    scene.evacuate(victim);
-    createWithKey(
-        scene,
-        "'shards_number': %d, 'replication_factor': 2, 'placement': [%d, %d]"
-            .formatted(SHARDS, partner, old));
-    fill(scene, 0);
-    scene.awaitRest(NAME);
-    long heir = replace(scene, victim);
-    var placed = List.of(partner, old, heir);
-    var history =
-        "the key was placed on %d and %d, which %d replaces".formatted(partner, old, heir);
-    awaitLayout(
-        scene,
-        Breach.STUCK,
-        "the key does not return to " + victim,
-        layout -> {
-          Breach.MISPLACED.unless(placed.containsAll(layout.peers()), "%s; %s", history, layout);
-          return layout.isSettled()
-              && layout.replicas().size() == 2 * SHARDS
-              && layout.peers().equals(Set.of(partner, heir));
-        });
-    Breach.MISPLACED.ifLasting(() -> wrongPlacement(scene, Set.of(partner, heir)));
-    requireAllPoints(scene);
-    scene.check();
-    scene.deployment().delete(PATH);
-  }
-
-  private static Optional<String> wrongPlacement(Scene scene, Set<Long> expected) {
-    var keys = scene.deployment().read(PATH + "/shards");
-    var listed =
-        keys.findPath("placement").valueStream().map(JsonNode::asLong).collect(Collectors.toSet());
-    var issues = scene.deployment().read("/issues");
-    return listed.equals(expected) && !issues.toString().contains("MISPLACED_SHARD_KEY")
-        ? Optional.empty()
-        : Optional.of("the placement is not %s: %s, %s".formatted(expected, keys, issues));
-  }
-
-  /** Replaces a listener, and restores from the first snapshot that succeeds on the new one. */
-  static void replaceListener(Scene scene) {
-    var listener = addListener(scene);
-    createWithKey(scene, "'shards_number': " + SHARDS);
-    awaitListenerReplicas(scene, listener.id().orElseThrow(), SHARDS);
-    fill(scene, 0);
-    long heir = replace(scene, listener);
-    var snapshots = takeSnapshots(scene, List.of(listener));
-    awaitListenerReplicas(scene, heir, SHARDS);
-    restore(scene, snapshots);
-    scene.deployment().delete(PATH);
-    MemberSteps.drain(scene, listener);
-  }
-
-  /** Restarts a machine on an empty volume, and returns its peer id as soon as it has one. */
-  private static long replace(Scene scene, Machine machine) {
-    scene.stop(machine);
-    scene.deployment().note("wipe the volume of %s", machine);
-    machine.wipe();
-    machine.bootstrapFrom(scene.anyOther(machine));
-    scene.deployment().launch(machine);
-    Breach.STUCK.unlessEventually(
-        machine + " does not join",
-        () -> {
-          if (machine.hasExited()) {
-            Refusal.follow(scene, machine);
-          }
-          return machine.view().filter(view -> view.leader() != 0).isPresent();
-        });
-    return machine.id().orElseThrow();
   }
 }

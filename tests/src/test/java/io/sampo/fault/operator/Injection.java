@@ -47,8 +47,9 @@ record Injection(PeerFault fault, Victim victim) implements RoundStep {
   @Override
   public void run(Scene scene) {
     var sickness = new Sickness(scene, fault, victim.find(scene));
-    sickness.prepare();
-    sickness.during(victim == Victim.ALL ? sickness::whileAllAreSick : sickness::whileOneIsSick);
+    var checks = new SicknessChecks(scene, sickness);
+    checks.prepare();
+    sickness.during(victim == Victim.ALL ? checks::whileAllAreSick : checks::whileOneIsSick);
   }
 
   @Override

@@ -49,7 +49,7 @@ final class OutageSteps {
     scene.recover();
     CopySteps.createWithKey(scene, "'shards_number': 3, 'replication_factor': 2");
     CopySteps.fill(scene, 0);
-    long id = scene.dice().pick(scene.awaitRest(CopySteps.NAME).replicas()).peer();
+    long id = scene.dice().pick(Moves.awaitRest(scene, CopySteps.NAME).replicas()).peer();
     crashUntilRebuildBegins(scene, deployment.withId(id).orElseThrow(), id);
     CopySteps.awaitLayout(
         scene,

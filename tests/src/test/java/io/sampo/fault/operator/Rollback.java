@@ -169,16 +169,16 @@ final class Rollback {
   private void move(Dice own, List<Machine> copied) {
     var collection = own.oneIn(2) ? Target.UNREPLICATED.collection : own.pick(Target.COLLECTIONS);
     var target = own.pick(own.oneIn(3) ? deployment.machines() : copied);
-    var layout = scene.awaitRest(collection);
+    var layout = Moves.awaitRest(scene, collection);
     var movable = layout.movableTo(target.id().orElseThrow());
     if (movable.isEmpty() || own.oneIn(5)) {
       return;
     }
     var replica = own.pick(movable);
     moved.add(new Shard(collection, replica.shard()));
-    scene.startMove(collection, replica, target);
+    Moves.start(scene, collection, replica, target);
     if (!own.oneIn(3)) {
-      scene.awaitRest(collection);
+      Moves.awaitRest(scene, collection);
     }
   }
 
@@ -187,7 +187,7 @@ final class Rollback {
         victims.size() == deployment.size() && spread.compareTo(SUPPORTED_SPREAD) <= 0;
     var exposed = new TreeSet<String>();
     for (var shard : moved) {
-      var layout = scene.awaitRest(shard.collection());
+      var layout = Moves.awaitRest(scene, shard.collection());
       if (!isSupported && (mayLoseMetadata || !layout.survivesLossOf(victimIds, shard.id()))) {
         exposed.add(shard.collection());
       }
@@ -215,7 +215,7 @@ final class Rollback {
   private BitSet pointsInSyncOn(Machine machine) {
     var ids = new BitSet();
     for (var collection : Target.COLLECTIONS) {
-      for (var replica : scene.awaitRest(collection).replicas()) {
+      for (var replica : Moves.awaitRest(scene, collection).replicas()) {
         if (machine.hasId(replica.peer())) {
           var path =
               "/collections/%s/shards/%d/points/scroll".formatted(collection, replica.shard());

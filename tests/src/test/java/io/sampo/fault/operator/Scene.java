@@ -1,9 +1,7 @@
 package io.sampo.fault.operator;
 
 import io.sampo.harness.Dice;
-import io.sampo.harness.Layout;
 import java.util.List;
-import java.util.Optional;
 
 /** What one step works with. */
 record Scene(Deployment deployment, Clients clients, Checks checks, Losses losses, Dice dice) {
@@ -50,40 +48,6 @@ record Scene(Deployment deployment, Clients clients, Checks checks, Losses losse
       deployment.add().bootstrapFrom(dice.pick(members));
     }
     deployment.start(List.copyOf(deployment.machines().subList(members.size(), deployment.size())));
-  }
-
-  /** Asks once for a move, and does not wait for its end. */
-  void startMove(String collection, Layout.Replica replica, Machine target) {
-    var outcome =
-        target.send(
-            Layout.command(collection, "move_shard", replica.to(target.id().orElseThrow())));
-    deployment.note("move %s of %s to %s: %s", replica, collection, target, outcome);
-  }
-
-  /** Waits until every peer sees all replicas in sync and no transfer, and returns that layout. */
-  Layout awaitRest(String collection) {
-    var all = deployment.machines();
-    Breach.STUCK.ifLasting(
-        () -> Deployment.first(all, it -> it.layoutUnless(collection, Layout::isSettled)));
-    return deployment.layout(collection);
-  }
-
-  /** Scene away the shards of which a machine has the only replica. */
-  void evacuate(Machine machine) {
-    var ids = List.of(machine.id().orElseThrow());
-    var target = anyOther(machine);
-    for (var collection : Target.COLLECTIONS) {
-      Breach.STUCK.ifLasting(() -> {
-        var layout = awaitRest(collection);
-        var sole =
-            layout.replicas().stream()
-                .filter(replica -> !layout.survivesLossOf(ids, replica.shard()))
-                .toList();
-        sole.forEach(replica -> startMove(collection, replica, target));
-        return Optional.of("%s of %s do not move".formatted(sole, collection))
-            .filter(_ -> !sole.isEmpty());
-      });
-    }
   }
 
   void check() {

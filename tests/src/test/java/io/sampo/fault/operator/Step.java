@@ -30,8 +30,8 @@ public enum Step implements RoundStep {
   ROLL_BACK_ALL(1, Rollback::ofAll),
   CRASH_LOOP(3, OutageSteps::crashInALoop),
   DELETE_WHILE_DOWN(3, OutageSteps::deleteWhileDown),
-  REPLACE_PLACED_PEER(3, CopySteps::replacePlacedPeer),
-  REPLACE_LISTENER(2, CopySteps::replaceListener);
+  REPLACE_PLACED_PEER(3, ReplacementSteps::replacePlacedPeer),
+  REPLACE_LISTENER(2, ReplacementSteps::replaceListener);
 
   private final int minPeers;
   private final Consumer<Scene> action;

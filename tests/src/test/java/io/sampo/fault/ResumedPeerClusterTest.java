@@ -4,48 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.harness.Response;
 import io.sampo.harness.Waits;
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests requests beside a paused peer, and those that reach it as it resumes. */
-@Tag("extended")
-class PausedPeerClusterTest extends ClusterTestBase {
+/** Requests reach a peer as it resumes from a pause, in which it has missed metadata changes. */
+@Tag("long")
+class ResumedPeerClusterTest extends ClusterTestBase {
   private static final String COLLECTION = "{'vectors': {}, 'replication_factor': 3}";
   private static final String INDEX = "{'field_name': 'a', 'field_schema': 'integer'}";
 
-  /** The peer holds a shard's only replica. */
   @Test
-  void requestsWaitForAPausedPeer() {
-    var cluster = clusters.shared();
-    var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
-    var holder = collection.holders().getFirst();
-    collection.write(holder, 1, 1);
-    holder.pause();
-    var asked = cluster.running().getFirst();
-    var path = collection.path() + "/points/count?timeout=";
-
-    var patient = Waits.start(() -> asked.post(path + 60, "{}"));
-    var write = Waits.start(() -> collection.upsert(asked, 1, 2));
-    var info = Waits.start(() -> asked.get(collection.path()));
-    var backup = Waits.start(() -> asked.post("/backups", ""));
-    var hasty = asked.post(path + 2, "{}");
-    holder.resume();
-
-    assertThat(hasty.toString()).containsAnyOf("sends no heartbeats", "Timeout");
-    assertThat(List.of(patient.join(), write.join(), info.join(), backup.join()))
-        .allMatch(Response::isOk);
-    assertThat(patient.join().toString()).contains("\"count\":1");
-    var name = backup.join().result().path("name").asText();
-    asked.delete("/backups/" + name).require(200);
-  }
-
-  @Test
-  @Tag("long")
   void requestsFollowAnAliasThatMovedDuringThePause() {
     var cluster = clusters.started(3);
     var other = cluster.leader();

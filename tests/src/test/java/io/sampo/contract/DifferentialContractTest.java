@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./dev compat differential} with fixed seeds, and {@code ./dev compat files}. */
+/** Runs fixed seeds of {@code ./dev compat differential}. Needs Python with qdrant-client. */
 @Tag("long")
-class CompatContractTest {
+class DifferentialContractTest {
 
   @TempDir private Path folder;
 
@@ -26,11 +26,5 @@ class CompatContractTest {
       Program.of(SampoProcess.inTree("dev"), "compat", "differential", "--seeds", 10, ports)
           .succeed();
     }
-  }
-
-  /** Needs pyarrow, Polars and DuckDB. */
-  @Test
-  void exchangesFilesWithOtherPrograms() {
-    Program.of(SampoProcess.inTree("dev"), "compat", "files").succeed();
   }
 }
