@@ -64,10 +64,7 @@ final class RequestBodyParser {
       throw RequestErrorException.malformed(Part.BODY, e.text());
     }
     RequestParamParser.reject(Part.BODY, at.violations());
-    at.rejection()
-        .ifPresent(rejection -> {
-          throw new RejectedException(rejection);
-        });
+    RejectedException.throwIfPresent(at.rejection());
     return request;
   }
 }

@@ -48,9 +48,7 @@ public final class ShardBuilder implements AutoCloseable {
     var rejection =
         engine.apply(
             ++operation, Stamp.BEGINNING, new UpdateOperation.MergePoints(List.copyOf(batch)));
-    if (rejection.isPresent()) {
-      throw new RejectedException(rejection.get());
-    }
+    RejectedException.throwIfPresent(rejection);
     batch.clear();
     batchBytes = 0;
   }

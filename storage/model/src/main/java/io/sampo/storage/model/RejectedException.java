@@ -1,5 +1,6 @@
 package io.sampo.storage.model;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -53,6 +54,13 @@ public class RejectedException extends RuntimeException {
 
   public static RejectedException internal(String what) {
     return new RejectedException(new Rejection.Internal(what));
+  }
+
+  /** Throws the rejection that a check has found, if any. */
+  public static void throwIfPresent(Optional<Rejection> rejection) {
+    if (rejection.isPresent()) {
+      throw new RejectedException(rejection.get());
+    }
   }
 
   /** Returns a future that has failed with the rejection. */

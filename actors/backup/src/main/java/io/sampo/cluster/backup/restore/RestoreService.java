@@ -128,10 +128,7 @@ public final class RestoreService {
       if (entry == null) {
         continue;
       }
-      var readOnly = StandbyRules.readOnly(context.state(), entry);
-      if (readOnly.isPresent()) {
-        throw new RejectedException(readOnly.get());
-      }
+      RejectedException.throwIfPresent(StandbyRules.readOnly(context.state(), entry));
       if (!queues(outline.origin()) && entry.runningRestore().isPresent()) {
         throw new RejectedException(RestoreRules.unfinished(entry).orElseThrow());
       }

@@ -161,10 +161,7 @@ public record ShardCapture(
   /** A copy must be as current as a read, since it is restored without any further check. */
   private void requireCurrent() {
     var gate = new CatalogGate(peers.members(), peers.scheduler());
-    var error = gate.outOfService(peers.self());
-    if (error.isPresent()) {
-      throw new RejectedException(error.get());
-    }
+    RejectedException.throwIfPresent(gate.outOfService(peers.self()));
     gate.awaitContact(peers.self());
   }
 
@@ -172,7 +169,7 @@ public record ShardCapture(
       Selection selected, Map<PeerId, ReplicaId> sources, Map<ReplicaId, List<PeerId>> suspects) {
     var parts = selected.parts();
     if (!selected.isLocal()) {
-      parts.forEach(part -> requireComplete(part.entry()));
+      parts.forEach(part -> RejectedException.throwIfPresent(RestoreRules.unfinished(part.entry())));
     }
     var shards = pinner.hold(parts, selected.isLocal(), suspects);
     try {
@@ -190,13 +187,6 @@ public record ShardCapture(
       shards.forEach(PinnedShard::close);
       throw e;
     }
-  }
-
-  private static void requireComplete(CollectionEntry entry) {
-    RestoreRules.unfinished(entry)
-        .ifPresent(rejection -> {
-          throw new RejectedException(rejection);
-        });
   }
 
   /**

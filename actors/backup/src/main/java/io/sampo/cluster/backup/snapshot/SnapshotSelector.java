@@ -129,10 +129,7 @@ public record SnapshotSelector(
   }
 
   private void requireUnassigned(CollectionEntry entry, ShardId shard) {
-    var unfilled = RestoreRules.unfilled(entry, shard);
-    if (unfilled.isPresent()) {
-      throw new RejectedException(unfilled.get());
-    }
+    RejectedException.throwIfPresent(RestoreRules.unfilled(entry, shard));
     var state = entry.stateAt(context.self(), shard).orElse(null);
     if (state != null) {
       throw RejectedException.shardUnavailable(

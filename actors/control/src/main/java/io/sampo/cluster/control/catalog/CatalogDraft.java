@@ -3,7 +3,6 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +28,6 @@ final class CatalogDraft {
   CatalogDraft(CatalogState state, List<CatalogEvent> events) {
     this.state = state;
     this.events = new ArrayList<>(events);
-  }
-
-  /** Rejects the command if a check has found an error. */
-  static void check(Optional<Rejection> error) {
-    if (error.isPresent()) {
-      throw new RejectedException(error.get());
-    }
   }
 
   static RejectedException gone() {

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
-import static io.sampo.cluster.control.catalog.CatalogDraft.check;
 import static io.sampo.storage.model.RejectedException.badRequest;
+import static io.sampo.storage.model.RejectedException.throwIfPresent;
 
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.validation.VectorNameValidator;
@@ -194,7 +194,7 @@ public final class CatalogStateMachine {
     if (state.collections().size() >= maxCollections) {
       throw badRequest(cannot + ". Max collections limit reached: " + maxCollections);
     }
-    check(VectorNameValidator.check(config.params()));
+    throwIfPresent(VectorNameValidator.check(config.params()));
   }
 
   private static void checkNoCollection(CatalogState state, String name) {

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
-import static io.sampo.cluster.control.catalog.CatalogDraft.check;
 import static io.sampo.storage.model.RejectedException.badRequest;
+import static io.sampo.storage.model.RejectedException.throwIfPresent;
 
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -23,7 +23,7 @@ final class ForkRules {
     if (source.resharding() != null) {
       throw new RejectedException(RestoreRules.resharding(source));
     }
-    check(RestoreRules.unfinished(source));
+    throwIfPresent(RestoreRules.unfinished(source));
     for (var shard : source.shardIds()) {
       if (!source.hasActive(shard) && !isUnfilled(source, shard)) {
         throw badRequest(

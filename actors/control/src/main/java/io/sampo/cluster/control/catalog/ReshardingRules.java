@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
-import static io.sampo.cluster.control.catalog.CatalogDraft.check;
 import static io.sampo.storage.model.RejectedException.badRequest;
+import static io.sampo.storage.model.RejectedException.throwIfPresent;
 
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
@@ -139,7 +139,7 @@ public final class ReshardingRules {
         Objects.requireNonNullElse(
             start.resize(),
             new StartResharding.Resize(count, start.up() ? count + 1 : count - 1, List.of()));
-    check(validateStart(entry, resize.to(), start.key()));
+    throwIfPresent(validateStart(entry, resize.to(), start.key()));
     if (resize.from() != count) {
       throw badRequest("another resharding has just changed the number of shards; try again");
     }

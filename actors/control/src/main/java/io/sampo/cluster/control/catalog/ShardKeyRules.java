@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
-import static io.sampo.cluster.control.catalog.CatalogDraft.check;
 import static io.sampo.storage.model.RejectedException.badRequest;
+import static io.sampo.storage.model.RejectedException.throwIfPresent;
 
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateShardKey;
 import io.sampo.cluster.control.catalog.CatalogCommand.DropShardKey;
@@ -71,9 +71,9 @@ public final class ShardKeyRules {
 
   static void create(CatalogDraft draft, CreateShardKey create) {
     var entry = draft.state().require(create.collection());
-    check(validateCreate(entry, create.key()));
+    throwIfPresent(validateCreate(entry, create.key()));
     if (create.initial() != ReplicaState.INITIALIZING) {
-      check(validateInitialState(create.initial()));
+      throwIfPresent(validateInitialState(create.initial()));
     }
     if (create.placement().isEmpty() || create.placement().stream().anyMatch(List::isEmpty)) {
       throw new RejectedException(emptyPlacement(create.key()));

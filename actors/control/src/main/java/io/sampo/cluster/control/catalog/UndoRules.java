@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
-import static io.sampo.cluster.control.catalog.CatalogDraft.check;
+import static io.sampo.storage.model.RejectedException.throwIfPresent;
 
 import io.sampo.cluster.control.catalog.CatalogCommand.RestoreDeleted;
 import io.sampo.cluster.control.catalog.CatalogEvent.DeletionKept;
@@ -144,7 +144,7 @@ public final class UndoRules {
       checkFit(into, source);
       added.add(new RestoreEntry.ShardRange(kept.shards().getFirst(), kept.shards().getFirst()));
     }
-    check(validateHolders(source, start.peers()));
+    throwIfPresent(validateHolders(source, start.peers()));
     draft.add(
         new DeletionUndone(draft.next(), kept.id(), start.name(), start.uuid(), start.peers()));
     long since = draft.next();
@@ -195,11 +195,11 @@ public final class UndoRules {
               "Collection `%s` is not the one that had the shard key; restore the key under another name"
                   .formatted(into.name())));
     }
-    check(RestoreRules.unfinished(into));
+    throwIfPresent(RestoreRules.unfinished(into));
     if (into.resharding() != null) {
       throw new RejectedException(RestoreRules.resharding(into));
     }
-    check(ShardKeyRules.validateCreate(into, source.keys().getFirst().key()));
+    throwIfPresent(ShardKeyRules.validateCreate(into, source.keys().getFirst().key()));
   }
 
   /** Returns the replicas of a shard on these peers: Partial if their files count, or else Dead. */

@@ -50,10 +50,7 @@ public final class CollectionSizeCache {
             _ -> PointCountAndBytes.NONE) // if a shard is down, the write will fail later
         .thenAccept(held -> {
           known.put(entry.uuid(), new Estimate(held.plus(growth), 0));
-          mode.full(held)
-              .ifPresent(rejection -> {
-                throw new RejectedException(rejection);
-              });
+          RejectedException.throwIfPresent(mode.full(held));
         });
   }
 

@@ -32,11 +32,8 @@ final class ReplicaChangeCheck {
     return probe
         .responding(shard.get())
         .thenAccept(responding ->
-            LastReplicaRule.guard(state, command, decision, responding::contains)
-                .rejection()
-                .ifPresent(rejection -> {
-                  throw new RejectedException(rejection);
-                }));
+            RejectedException.throwIfPresent(
+                LastReplicaRule.guard(state, command, decision, responding::contains).rejection()));
   }
 
   /** Returns the shard to probe, if the command removes or overwrites a replica. */

@@ -44,10 +44,7 @@ final class ReshardingPlanner {
     var shards = ReshardingRules.shards(entry, start.key());
     int target = start.target(shards.size());
     boolean up = target > shards.size();
-    ReshardingRules.validateStart(entry, target, start.key())
-        .ifPresent(rejection -> {
-          throw new RejectedException(rejection);
-        });
+    RejectedException.throwIfPresent(ReshardingRules.validateStart(entry, target, start.key()));
     if (start.up() != null && start.up() != up) {
       throw badRequest(
           "direction contradicts the change from %d to %d shards".formatted(shards.size(), target));

@@ -334,10 +334,7 @@ public final class ClusterFeed implements OperationFeed {
   /** Throws if a client could not read the round's points by any other request either. */
   void requireReadable(FeedPlan plan) {
     for (var log : plan.live()) {
-      var unfilled = RestoreRules.unfilled(plan.entry(), log.shard());
-      if (unfilled.isPresent()) {
-        throw new RejectedException(unfilled.get());
-      }
+      RejectedException.throwIfPresent(RestoreRules.unfilled(plan.entry(), log.shard()));
     }
   }
 

@@ -15,7 +15,6 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
@@ -207,21 +206,15 @@ public final class CollectionRouting {
   }
 
   private Collection<ShardKeyHashRing> selected(@Nullable ShardKeySelector selector) {
-    requireFilled(RestoreRules.unfilled(entry));
+    RejectedException.throwIfPresent(RestoreRules.unfilled(entry));
     return selector == null
         ? reading.values()
         : filled(ShardKeyResolver.readers(selector, this::replicas)).map(this::ring).toList();
   }
 
   private Stream<ShardKey> filled(List<ShardKey> keys) {
-    keys.forEach(key -> requireFilled(RestoreRules.unfilled(entry, key)));
+    keys.forEach(key -> RejectedException.throwIfPresent(RestoreRules.unfilled(entry, key)));
     return keys.stream();
-  }
-
-  private static void requireFilled(Optional<Rejection> unfilled) {
-    if (unfilled.isPresent()) {
-      throw new RejectedException(unfilled.get());
-    }
   }
 
   /**
@@ -235,7 +228,7 @@ public final class CollectionRouting {
 
   /** Returns the hash ring of each shard key that a write addresses. The list is never empty. */
   public List<ShardKeyHashRing> writers(@Nullable ShardKeySelector selector) {
-    requireFilled(RestoreRules.unfilled(entry));
+    RejectedException.throwIfPresent(RestoreRules.unfilled(entry));
     if (selector != null) {
       return filled(ShardKeyResolver.writers(selector, this::replicas)).map(this::writer).toList();
     }

@@ -63,10 +63,7 @@ public final class RoutingTable {
 
   /** Fails if clients must not write to the collection. */
   public void checkWritable(CollectionEntry entry) {
-    StandbyRules.readOnly(catalog.state(), entry)
-        .ifPresent(rejection -> {
-          throw new RejectedException(rejection);
-        });
+    RejectedException.throwIfPresent(StandbyRules.readOnly(catalog.state(), entry));
   }
 
   /** Returns a number that no other peer and no other run of this peer will return. */

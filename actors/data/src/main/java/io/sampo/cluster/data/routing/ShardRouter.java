@@ -210,10 +210,8 @@ public final class ShardRouter {
   }
 
   private void requireInService() {
-    var error = closure == null ? dependencies.outOfService() : Optional.of(closure);
-    if (error.isPresent()) {
-      throw new RejectedException(error.get());
-    }
+    RejectedException.throwIfPresent(
+        closure == null ? dependencies.outOfService() : Optional.of(closure));
   }
 
   private ShardReader requiredView(ReadOptions options, @Nullable ReplicaPin pin) {
