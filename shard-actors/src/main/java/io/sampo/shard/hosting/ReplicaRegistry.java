@@ -162,6 +162,11 @@ public final class ReplicaRegistry {
         : Optional.ofNullable(open);
   }
 
+  /** Returns the local replica if it is open. */
+  public Optional<ReplicaHandle> findOpen(ReplicaId id) {
+    return find(id).filter(ReplicaHandle::isOpen);
+  }
+
   /**
    * Sets the earliest shard incarnation that each replica's files may belong to; 0 if not listed. A
    * replica with older files rejects all requests from now on.

@@ -115,7 +115,7 @@ public final class ReplicaPointCopier {
     if (done.getOrDefault(key, 0L) == transfer) {
       return CompletableFuture.completedFuture(true);
     }
-    var local = replicas.find(id).filter(ReplicaHandle::isOpen);
+    var local = replicas.findOpen(id);
     if (local.isEmpty()) {
       return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
     }

@@ -157,7 +157,7 @@ public final class WalCatchUp {
 
   private CompletionStage<Result> fetchBatch(
       PeerId source, ReplicaId id, long lastEpoch, long taken) {
-    var local = replicas.find(id).filter(ReplicaHandle::isOpen).orElse(null);
+    var local = replicas.findOpen(id).orElse(null);
     if (local == null) {
       return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
     }

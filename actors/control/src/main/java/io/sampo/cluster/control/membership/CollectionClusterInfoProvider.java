@@ -7,7 +7,6 @@ import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -83,8 +82,7 @@ public record CollectionClusterInfoProvider(
     var digests = new TreeMap<Integer, Digest>();
     for (var shard : entry.shardIds()) {
       replicas
-          .find(entry.replica(shard))
-          .filter(ReplicaStatus::isOpen)
+          .findOpen(entry.replica(shard))
           // A replica that has moved away is retained for a while, but gets no more writes.
           .filter(_ -> entry.stateAt(self, shard).isPresent())
           .ifPresent(replica ->

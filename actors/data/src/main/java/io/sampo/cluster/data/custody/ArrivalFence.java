@@ -5,7 +5,6 @@ import io.sampo.cluster.control.catalog.ArrivalRules;
 import io.sampo.cluster.control.catalog.Arrivals;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -148,9 +147,7 @@ final class ArrivalFence {
     pending.keySet().removeIf(id -> !holdsData(id));
     var due = new HashMap<ReplicaId, Long>();
     pending.forEach((id, steps) -> {
-      if (steps.needsMarker()
-          && !replicas.isRolledBack(id)
-          && replicas.find(id).filter(ReplicaStatus::isOpen).isPresent()) {
+      if (steps.needsMarker() && !replicas.isRolledBack(id) && replicas.findOpen(id).isPresent()) {
         due.put(id, Math.max(steps.index(), Math.max(reported(id), marker(id)) + 1));
       }
     });

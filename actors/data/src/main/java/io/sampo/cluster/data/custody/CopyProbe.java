@@ -85,7 +85,7 @@ final class CopyProbe {
    * Asks about a dropped replica that no in-sync one has confirmed, whether it is the last copy.
    */
   CompletionStage<Answer> askAllPeers(ReplicaId id) {
-    var own = inSync.replicas().find(id).filter(ReplicaHandle::isOpen);
+    var own = inSync.replicas().findOpen(id);
     if (own.isEmpty()) {
       return CompletableFuture.completedFuture(Answer.UNKNOWN);
     }
@@ -189,8 +189,7 @@ final class CopyProbe {
         .get()
         .stateAt(inSync.self(), id)
         .filter(states)
-        .flatMap(_ -> inSync.replicas().find(id))
-        .filter(ReplicaHandle::isOpen);
+        .flatMap(_ -> inSync.replicas().findOpen(id));
   }
 
   private CompletionStage<Boolean> isLost(ReplicaId id) {
@@ -242,8 +241,7 @@ final class CopyProbe {
     }
     return inSync
         .replicas()
-        .find(id)
-        .filter(ReplicaHandle::isOpen)
+        .findOpen(id)
         .map(replica -> replica.log().versionVector())
         .orElseGet(() -> contents.stateOf(id, copy.folder()).versionVector());
   }

@@ -6,7 +6,6 @@ import io.sampo.cluster.data.custody.CopyFacts.Answer;
 import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.core.HlcPhysicalClock;
-import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
@@ -45,7 +44,7 @@ record HandOver(InSyncReplicaProbe probe, ReplicaId id, long since) {
    * @param isSpare true if an earlier attempt has found the replica spare
    */
   CompletionStage<Result> run(boolean isSpare) {
-    var replica = probe.replicas().find(id).filter(ReplicaStatus::isOpen).orElse(null);
+    var replica = probe.replicas().findOpen(id).orElse(null);
     if (replica == null || replica.state() != ReplicaState.DEAD) {
       // The replica is still opening, or may still accept a write.
       return CompletableFuture.completedFuture(Result.UNKNOWN);

@@ -9,7 +9,6 @@ import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.cluster.data.salvage.SalvageFiles;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReplicaStateCodec;
-import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -139,7 +138,7 @@ final class Repairs implements SalvageFiles {
   public synchronized void announceLoss(ReplicaId id) {
     var folder = folder(id);
     var record = records.peek(folder).filter(found -> found.reason() == Reason.LOSSY);
-    if (record.isPresent() && replicas.find(id).filter(ReplicaStatus::isOpen).isPresent()) {
+    if (record.isPresent() && replicas.findOpen(id).isPresent()) {
       if (entry(id).epochsOf(id.shard()).incarnation() <= record.get().since()) {
         report(id, "a salvage has given up damaged points");
         Futures.join(incarnations).beginRestore(id);

@@ -8,7 +8,6 @@ import io.sampo.cluster.data.custody.Copy.Place;
 import io.sampo.cluster.data.custody.CopyRecord.Reason;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
@@ -53,8 +52,7 @@ record ReshardingCopier(Custody.Dependencies dependencies, Custodian custodian, 
 
   /** Copies a replica that is in sync, and completes with false if that has failed. */
   CompletionStage<Boolean> copy(CollectionEntry entry, ShardId shard, Place place) {
-    var replica =
-        dependencies.probe().replicas().find(entry.replica(shard)).filter(ReplicaStatus::isOpen);
+    var replica = dependencies.probe().replicas().findOpen(entry.replica(shard));
     if (replica.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }

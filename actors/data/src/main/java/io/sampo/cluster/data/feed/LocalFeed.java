@@ -97,8 +97,7 @@ public final class LocalFeed implements FeedPeer {
 
   private Optional<Head> head(ReplicaId id) {
     return replicas
-        .find(id)
-        .filter(ReplicaHandle::isOpen)
+        .findOpen(id)
         .map(replica -> {
           var checkpoints = replica.log().checkpoints();
           var versions = replica.log().versionVector();

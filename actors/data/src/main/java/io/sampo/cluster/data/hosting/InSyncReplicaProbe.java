@@ -2,7 +2,6 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
@@ -37,7 +36,7 @@ public record InSyncReplicaProbe(
     return ask(id)
         .thenApply(versions -> {
           var found = new HashSet<>(versions.keySet());
-          replicas.find(id).filter(ReplicaStatus::isOpen).ifPresent(_ -> found.add(self));
+          replicas.findOpen(id).ifPresent(_ -> found.add(self));
           return found;
         });
   }

@@ -61,7 +61,7 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
   }
 
   private CompletionStage<Void> opened(ReplicaId id, long pollsLeft) {
-    if (registry.find(id).filter(ReplicaHandle::isOpen).isPresent() || pollsLeft == 0) {
+    if (registry.findOpen(id).isPresent() || pollsLeft == 0) {
       return CompletableFuture.completedFuture(null);
     }
     var paused = new CompletableFuture<Void>();
