@@ -17,7 +17,6 @@ import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.LastBackupMonitor;
 import io.sampo.cluster.backup.snapshot.ListenerCatchUp;
-import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.snapshot.SnapshotSelector;
@@ -65,16 +64,15 @@ public final class BackupAssembly {
     this.foundation = foundation;
     this.context = context;
     var settings = foundation.settings();
-    var peers = context.peers();
     staged = new StagedSnapshots(context);
-    var pinner = new ReplicaFilePinner(context);
     var listener = new ListenerCatchUp(context);
     var selector =
         new SnapshotSelector(context, settings.config().get(StorageKeys.IS_LISTENER), listener);
-    var captures = new ShardCapture(context.catalog(), selector, listener, pinner, peers);
+    var captures = new ShardCapture(context, selector, listener);
     local = new LocalBackups(context, captures);
     copier =
-        new StoreCopier(settings.folder().toAbsolutePath().normalize(), context.temporary(), peers);
+        new StoreCopier(
+            settings.folder().toAbsolutePath().normalize(), context.temporary(), context.peers());
     archives = new ArchiveService(archiveContext(feed, stamped), foundation.archiverClient());
     restoreClient = new PeerRestoreClient(context, local::find);
     restores = new RestoreService(context, restoreClient, staged, this::reopen);

@@ -2,8 +2,7 @@ package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner.PinnedShard;
-import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.task.BackupContext;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
@@ -36,11 +35,7 @@ import org.slf4j.LoggerFactory;
 /// 3. If a collection has changed meanwhile, or a shard is unavailable, it starts over.
 /// 4. A *writer* reads the files. If it meets damage, the capture starts over with another replica.
 public record ShardCapture(
-    Catalog catalog,
-    SnapshotSelector selector,
-    ListenerCatchUp listener,
-    ReplicaFilePinner pinner,
-    PeerTasks peers) {
+    BackupContext context, SnapshotSelector selector, ListenerCatchUp listener) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardCapture.class);
 
   /** Enough for every stage of a resharding. With backoff, they take about six seconds. */
@@ -81,10 +76,10 @@ public record ShardCapture(
 
   /** Captures all shards of the named collections, or of all that exist now if none is named. */
   public <T> T ofCluster(List<String> named, Function<Capture, T> writer) {
-    var all = catalog.state().collections().values();
+    var all = context.state().collections().values();
     return run(
         () -> {
-          var state = catalog.state();
+          var state = context.state();
           var entries =
               named.isEmpty()
                   ? all.stream().flatMap(entry -> state.collection(entry.uuid()).stream())
@@ -154,27 +149,28 @@ public record ShardCapture(
           throw e;
         }
       }
-      peers.scheduler().pause(PIN_BACKOFF.after(attempt)).join();
+      context.scheduler().pause(PIN_BACKOFF.after(attempt)).join();
     }
   }
 
   /** A copy must be as current as a read, since it is restored without any further check. */
   private void requireCurrent() {
-    var gate = new CatalogGate(peers.members(), peers.scheduler());
-    RejectedException.throwIfPresent(gate.outOfService(peers.self()));
-    gate.awaitContact(peers.self());
+    var gate = new CatalogGate(context.members(), context.scheduler());
+    RejectedException.throwIfPresent(gate.outOfService(context.self()));
+    gate.awaitContact(context.self());
   }
 
   private Capture pinOnce(
       Selection selected, Map<PeerId, ReplicaId> sources, Map<ReplicaId, List<PeerId>> suspects) {
     var parts = selected.parts();
     if (!selected.isLocal()) {
-      parts.forEach(part -> RejectedException.throwIfPresent(RestoreRules.unfinished(part.entry())));
+      parts.forEach(
+          part -> RejectedException.throwIfPresent(RestoreRules.unfinished(part.entry())));
     }
-    var shards = pinner.hold(parts, selected.isLocal(), suspects);
+    var shards = new ReplicaFilePinner(context).hold(parts, selected.isLocal(), suspects);
     try {
       shards.forEach(shard -> sources.put(shard.files().peer(), shard.id()));
-      sources.remove(peers.self());
+      sources.remove(context.self());
       listener.awaitCatalogOf(sources);
       if (!parts.stream().allMatch(part -> isUnchanged(part.entry()))
           || (selected.isLocal() && !shards.stream().allMatch(selector::isStillWhole))) {
@@ -195,7 +191,7 @@ public record ShardCapture(
    */
   private boolean isUnchanged(CollectionEntry before) {
     var vectors = VectorShape.of(before.config().params());
-    return catalog.state().collection(before.uuid()).stream()
+    return context.state().collection(before.uuid()).stream()
         .allMatch(now ->
             before.hasSameReshardingState(now)
                 && Objects.equals(now.restore(), before.restore())
@@ -205,7 +201,8 @@ public record ShardCapture(
 
   private boolean isTransient(Throwable failure) {
     if (DamagedReplicaException.descriptionIn(failure).isPresent()) {
-      return peers.candidates().size() > 1; // another replica may be about to become current
+      // Another replica may be about to become current.
+      return context.peers().candidates().size() > 1;
     }
     return failure instanceof RejectedException e
         && !(e.rejection() instanceof Rejection.Internal

@@ -1,13 +1,9 @@
 package io.sampo.cluster.data.custody;
 
 import io.sampo.cluster.control.catalog.Arrivals;
-import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,30 +14,18 @@ final class ArrivalReporter {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final ArrivalFence fence;
-  private final Catalog catalog;
-  private final MetadataCommandClient commands;
-  private final Scheduler scheduler;
-  private final Executor executor;
+  private final Custody.Dependencies dependencies;
   private final AtomicBoolean isRunning = new AtomicBoolean();
   private volatile boolean hasPassedBarrier;
 
-  /** Creates the reporter; {@code executor} writes the markers. */
-  ArrivalReporter(
-      ArrivalFence fence,
-      Catalog catalog,
-      MetadataCommandClient commands,
-      Scheduler scheduler,
-      Executor executor) {
+  ArrivalReporter(ArrivalFence fence, Custody.Dependencies dependencies) {
     this.fence = fence;
-    this.catalog = catalog;
-    this.commands = commands;
-    this.scheduler = scheduler;
-    this.executor = executor;
+    this.dependencies = dependencies;
   }
 
   /** Reports what is pending now, and after each change of the catalog. */
   void start() {
-    catalog.listen(_ -> report());
+    dependencies.catalog().listen(_ -> report());
     report();
   }
 
@@ -50,20 +34,21 @@ final class ArrivalReporter {
       return;
     }
     CompletableFuture.completedFuture(null)
-        .thenComposeAsync(_ -> step(), executor)
+        .thenComposeAsync(_ -> step(), dependencies.executor())
         .whenComplete((hasCommitted, failure) -> {
           isRunning.set(false);
           if (failure == null && hasCommitted) {
             report();
           } else if (fence.hasPending()) {
             LOG.debug("Cannot report all arrivals yet", failure);
-            scheduler.later(PAUSE, executor, this::report);
+            dependencies.scheduler().later(PAUSE, dependencies.executor(), this::report);
           }
         });
   }
 
   /** Completes with false if there was nothing to commit. */
   private CompletionStage<Boolean> step() {
+    var commands = dependencies.commands();
     if (!hasPassedBarrier) {
       return commands
           .execute(Arrivals.barrier(), null)
@@ -72,7 +57,7 @@ final class ArrivalReporter {
             return true;
           });
     }
-    fence.follow(catalog.state());
+    fence.follow(dependencies.catalog().state());
     return fence
         .advance()
         .map(report -> commands.execute(report, null))

@@ -1,11 +1,8 @@
 package io.sampo.cluster.data.custody;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
-import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.hosting.LocalReplicaManager.Command.SetDesired;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.StorageException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -15,8 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -30,9 +25,8 @@ final class AssignmentGate {
   /** Bounds the wait beside a majority to 30 s, in case this peer never has the latest catalog. */
   private static final int MAX_POLLS = 600;
 
-  private final ClusterMembershipView peers;
+  private final Custody.Dependencies dependencies;
   private final Predicate<LocalReplicaAssignment> isSettled;
-  private final Consumer<LocalReplicaManager.Command> host;
   private final Map<ReplicaId, LocalReplicaAssignment> held = new LinkedHashMap<>();
 
   /** The held replicas whose files could not be examined. */
@@ -42,13 +36,9 @@ final class AssignmentGate {
   private int polls;
 
   /** Creates the gate; {@code isSettled} tests whether a replica need not wait, and may fail. */
-  AssignmentGate(
-      ClusterMembershipView peers,
-      Predicate<LocalReplicaAssignment> isSettled,
-      Consumer<LocalReplicaManager.Command> host) {
-    this.peers = peers;
+  AssignmentGate(Custody.Dependencies dependencies, Predicate<LocalReplicaAssignment> isSettled) {
+    this.dependencies = dependencies;
     this.isSettled = isSettled;
-    this.host = host;
   }
 
   /** Returns true once this peer has caught up with the catalog since its start. */
@@ -57,26 +47,31 @@ final class AssignmentGate {
   }
 
   /** Opens the gate as soon as the peer has caught up, and then runs {@code onOpen}. */
-  synchronized void start(Scheduler scheduler, Executor executor, Runnable onOpen) {
-    polls += peers.hasQuorum() ? 1 : 0;
+  synchronized void start(Runnable onOpen) {
+    polls += dependencies.probe().peers().hasQuorum() ? 1 : 0;
     if (tryOpen()) {
-      executor.execute(onOpen);
+      dependencies.executor().execute(onOpen);
     } else {
       var retried = unknown.stream().map(held::get).filter(Objects::nonNull).toList();
       if (!retried.isEmpty()) {
-        pass(new SetDesired(retried, List.of(), new CompletableFuture<>()));
+        pass(assigning(retried));
       }
-      scheduler.later(POLL, executor, () -> start(scheduler, executor, onOpen));
+      dependencies.scheduler().later(POLL, dependencies.executor(), () -> start(onOpen));
     }
   }
 
   private boolean tryOpen() {
+    var peers = dependencies.probe().peers();
     isOpen = isOpen || polls > MAX_POLLS || (peers.isUpToDate() && !peers.mayHaveMissedMetadata());
     if (isOpen && !held.isEmpty()) {
-      host.accept(new SetDesired(List.copyOf(held.values()), List.of(), new CompletableFuture<>()));
+      dependencies.host().accept(assigning(List.copyOf(held.values())));
       held.clear();
     }
     return isOpen;
+  }
+
+  private static SetDesired assigning(List<LocalReplicaAssignment> replicas) {
+    return new SetDesired(replicas, List.of(), new CompletableFuture<>());
   }
 
   /** Sends a change to the replica manager, without the assignments that must wait. */
@@ -84,7 +79,7 @@ final class AssignmentGate {
     change.removed().forEach(held::remove);
     change.replicas().forEach(replica -> held.remove(replica.id()));
     if (tryOpen()) {
-      host.accept(change);
+      dependencies.host().accept(change);
       return;
     }
     change.replicas().stream()
@@ -92,7 +87,7 @@ final class AssignmentGate {
         .forEach(replica -> held.put(replica.id(), replica));
     var others =
         change.replicas().stream().filter(replica -> !held.containsKey(replica.id())).toList();
-    host.accept(new SetDesired(others, change.removed(), change.outcome()));
+    dependencies.host().accept(new SetDesired(others, change.removed(), change.outcome()));
   }
 
   private boolean mustWait(LocalReplicaAssignment replica) {

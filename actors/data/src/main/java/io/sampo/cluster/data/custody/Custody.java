@@ -121,7 +121,7 @@ public final class Custody {
             stored,
             () -> peers.known().size() == 1,
             () -> dependencies.host().accept(new LocalReplicaManager.Command.Reconcile()));
-    gate = new AssignmentGate(peers, this::isSettled, dependencies.host());
+    gate = new AssignmentGate(dependencies, this::isSettled);
     publisher =
         new ReplicaAssignmentPublisher(
             catalog,
@@ -229,11 +229,9 @@ public final class Custody {
    */
   public void start(ShardIncarnations shardIncarnations, CompletableFuture<Void> loaded) {
     incarnations.complete(shardIncarnations);
-    var scheduler = dependencies.scheduler();
-    var executor = dependencies.executor();
     var cleaner = new MovedPointCleaner(dependencies, probe, copier);
-    gate.start(scheduler, executor, () -> cleaner.start(stored, catalog.state()));
-    new ArrivalReporter(arrivals, catalog, dependencies.commands(), scheduler, executor).start();
+    gate.start(() -> cleaner.start(stored, catalog.state()));
+    new ArrivalReporter(arrivals, dependencies).start();
     dependencies
         .probe()
         .replicas()
