@@ -12,6 +12,7 @@ import io.sampo.storage.shard.LinkLender.Page;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class LinkBorrower implements AutoCloseable {
   private final MergeProgress progress;
   private final InstantSource clock;
   private final BooleanSupplier cancelled;
-  private final BorrowedLinks links;
+  private final List<BorrowedLinks> copies = new ArrayList<>();
 
   /** Prepares to borrow for a merge's output, which must be sealed and have its id index. */
   LinkBorrower(
@@ -98,7 +99,6 @@ final class LinkBorrower implements AutoCloseable {
     this.progress = progress;
     this.clock = clock;
     this.cancelled = cancelled;
-    links = new BorrowedLinks(output.place().disk(), output.place().file("borrowed"));
   }
 
   /** Returns the settings of a field's graph of all rows, the only kind that is borrowed. */
@@ -174,7 +174,9 @@ final class LinkBorrower implements AutoCloseable {
       return Optional.empty();
     }
     assert offer.rows() < 2L * rows : "the memory for borrowed links is not bounded";
-    var copy = links.allocate(settings, offer.rows());
+    var place = output.place();
+    var copy = new BorrowedLinks(place.disk(), place.file("borrowed"), settings, offer.rows());
+    copies.add(copy);
     var reader = new LinkPages.Reader(output, slot, settings, copy, new BitSet());
     for (int first = 0; first < offer.rows(); ) {
       int end = LinkPages.end(settings, first, offer.rows());
@@ -211,7 +213,7 @@ final class LinkBorrower implements AutoCloseable {
 
   @Override
   public void close() {
-    links.close();
+    copies.forEach(BorrowedLinks::close);
   }
 
   private static final class LenderException extends RuntimeException {

@@ -51,7 +51,7 @@ final class LinkPages {
 
   /** Decodes the pages of one graph, and matches their rows with those of a merge's output. */
   record Reader(
-      Segment output, int slot, GraphSettings settings, BorrowedLinks.Copy copy, BitSet matched) {
+      Segment output, int slot, GraphSettings settings, BorrowedLinks copy, BitSet matched) {
     /**
      * Reads the page of the rows {@code [first, end)}.
      *

@@ -3,19 +3,25 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.io.Disk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
-/** Holds the links of other replicas' graphs off heap, for one merge. Not thread-safe. */
+/**
+ * An off-heap copy of the links of another replica's graph, in the lender's row numbers, and the
+ * local row for each of them. Not thread-safe.
+ */
 public final class BorrowedLinks implements AutoCloseable {
-  private final Disk disk;
-  private final Path scratch;
-  private final List<GraphBuildMemoryAllocator> allocators = new ArrayList<>();
+  private final GraphSettings settings;
+  private final int[] localRows;
+  private final GraphBuildMemoryAllocator allocator;
+  private final AdjacencyLists links;
+  private int linked;
 
-  /** Allocates nothing yet. {@code scratch} is the stem of temporary file names. */
-  public BorrowedLinks(Disk disk, Path scratch) {
-    this.disk = disk;
-    this.scratch = scratch;
+  /** Makes room for a graph of the lender. {@code scratch} is the stem of temporary file names. */
+  public BorrowedLinks(Disk disk, Path scratch, GraphSettings settings, int lentRows) {
+    this.settings = settings;
+    localRows = new int[lentRows];
+    allocator = GraphBuildMemoryAllocator.beside(disk, scratch);
+    var memory = allocator.allocate((long) lentRows * rowBytes(settings));
+    links = new AdjacencyLists(memory, settings.places(), 0, 0);
   }
 
   /** Returns the size of one row's links as they are lent. */
@@ -38,68 +44,47 @@ public final class BorrowedLinks implements AutoCloseable {
     }
   }
 
-  /** Makes room for a graph of the lender, which stays valid until {@link #close}. */
-  public Copy allocate(GraphSettings settings, int lentRows) {
-    var allocator = GraphBuildMemoryAllocator.beside(disk, scratch);
-    allocators.add(allocator);
-    var memory = allocator.allocate((long) lentRows * rowBytes(settings));
-    return new Copy(settings, new AdjacencyLists(memory, settings.places(), 0, 0), lentRows);
+  /**
+   * Reads the links of a lender's row.
+   *
+   * @param localRow the local row with the same vector, or -1
+   * @throws IllegalArgumentException if a link does not lead to another row
+   */
+  public void add(int row, int localRow, ByteBuffer in) {
+    boolean hasLinks = false;
+    for (int place = 0; place < links.capacity(); place++) {
+      int target = in.getInt();
+      if (target < AdjacencyLists.FREE || target >= localRows.length || target == row) {
+        throw new IllegalArgumentException("row " + row + " links to row " + target);
+      }
+      links.set(row, place, target);
+      hasLinks |= target != AdjacencyLists.FREE;
+    }
+    // A row without links is a duplicate or not indexable, and no link may lead to it.
+    localRows[row] = hasLinks ? localRow : -1;
+    linked += hasLinks ? 1 : 0;
+  }
+
+  /** Returns the number of added rows that have links. */
+  public int linked() {
+    return linked;
+  }
+
+  /**
+   * Returns the graph as an input of a merge, after all rows were added. It is valid until {@link
+   * #close}.
+   *
+   * @param rows the row count of the merged segment
+   */
+  public SegmentMergeInputGraph toInput(int rows, double minRecall) {
+    return new SegmentMergeInputGraph(
+        new SegmentMergeInputGraph.Source(links, settings, linked, () -> true, minRecall),
+        localRows,
+        rows);
   }
 
   @Override
   public void close() {
-    allocators.forEach(GraphBuildMemoryAllocator::close);
-  }
-
-  /** A copy of one graph, in the lender's row numbers, and the local row for each of them. */
-  public static final class Copy {
-    private final GraphSettings settings;
-    private final AdjacencyLists links;
-    private final int[] localRows;
-    private int linked;
-
-    private Copy(GraphSettings settings, AdjacencyLists links, int lentRows) {
-      this.settings = settings;
-      this.links = links;
-      localRows = new int[lentRows];
-    }
-
-    /**
-     * Reads the links of a lender's row.
-     *
-     * @param localRow the local row with the same vector, or -1
-     * @throws IllegalArgumentException if a link does not lead to another row
-     */
-    public void add(int row, int localRow, ByteBuffer in) {
-      boolean hasLinks = false;
-      for (int place = 0; place < links.capacity(); place++) {
-        int target = in.getInt();
-        if (target < AdjacencyLists.FREE || target >= localRows.length || target == row) {
-          throw new IllegalArgumentException("row " + row + " links to row " + target);
-        }
-        links.set(row, place, target);
-        hasLinks |= target != AdjacencyLists.FREE;
-      }
-      // A row without links is a duplicate or not indexable, and no link may lead to it.
-      localRows[row] = hasLinks ? localRow : -1;
-      linked += hasLinks ? 1 : 0;
-    }
-
-    /** Returns the number of added rows that have links. */
-    public int linked() {
-      return linked;
-    }
-
-    /**
-     * Returns the graph as an input of a merge, after all rows were added.
-     *
-     * @param rows the row count of the merged segment
-     */
-    public SegmentMergeInputGraph toInput(int rows, double minRecall) {
-      return new SegmentMergeInputGraph(
-          new SegmentMergeInputGraph.Source(links, settings, linked, () -> true, minRecall),
-          localRows,
-          rows);
-    }
+    allocator.close();
   }
 }
