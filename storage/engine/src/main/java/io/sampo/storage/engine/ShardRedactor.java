@@ -64,14 +64,10 @@ public record ShardRedactor(
     if (!isDue && !(isOfPoints && (expiry.isPresent() || owned.isPresent()))) {
       return entry;
     }
-    try (var disk = new ReadOnlyDisk()) {
-      var source = new SegmentValidator(disk, folder, manifest, entry).open();
-      try {
-        var hidden = isOfPoints ? findHidden(source) : new int[0];
-        return isDue || hidden.length > 0 ? copy(source, entry, hidden, into, memory) : entry;
-      } finally {
-        source.close();
-      }
+    try (var disk = new ReadOnlyDisk();
+        var source = new SegmentValidator(disk, folder, manifest, entry).open()) {
+      var hidden = isOfPoints ? findHidden(source) : new int[0];
+      return isDue || hidden.length > 0 ? copy(source, entry, hidden, into, memory) : entry;
     }
   }
 
@@ -85,12 +81,9 @@ public record ShardRedactor(
       if (!files.hasFieldTimestamps()) {
         return false;
       }
-      var segment = files.open();
-      try {
+      try (var segment = files.open()) {
         return DeletedKeys.all(manifest.schema())
             .areIn(segment.updates().current(), segment.rowCount());
-      } finally {
-        segment.close();
       }
     }
   }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One writer thread. Any thread may read the rows below the bound of its view.
  */
-public final class Segment {
+public final class Segment implements AutoCloseable {
   /** The id table is charged in steps, so that most writes avoid the budget's lock. */
   private static final long ID_TABLE_STEP_BYTES = 16 << 10;
 
@@ -566,6 +566,7 @@ public final class Segment {
   }
 
   /** Closes the files for writing. Running reads are unaffected. */
+  @Override
   public void close() {
     indexFiles.close();
     releaseMemory();

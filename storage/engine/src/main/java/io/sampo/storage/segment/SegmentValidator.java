@@ -117,8 +117,7 @@ public record SegmentValidator(
   }
 
   private void checkContent() {
-    var segment = open();
-    try {
+    try (var segment = open()) {
       checkCounts(segment.vectorCounts());
       var checker =
           entry.isChecked() ? SegmentChecker.of(segment) : SegmentChecker.beforeRepair(segment);
@@ -126,8 +125,6 @@ public record SegmentValidator(
       segment.indexFiles().enableReadAhead();
       segment.indexFiles().validate(PayloadIndexBuilder.schemas(manifest.indexes()));
       checker.checkVectorIndexes();
-    } finally {
-      segment.close();
     }
   }
 
