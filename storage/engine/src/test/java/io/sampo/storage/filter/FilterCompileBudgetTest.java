@@ -101,8 +101,7 @@ class FilterCompileBudgetTest {
 
     assertThat(plan.exact()).isFalse();
     assertThat(plan.candidates()).containsExactly(0, 1, 3);
-    assertThat(IntStream.range(0, 4).filter(plan.newTest(rows::payload)::test))
-        .containsExactly(0, 3);
+    assertThat(IntStream.range(0, 4).filter(plan.newTest(rows::payload))).containsExactly(0, 3);
   }
 
   private static Filter anyOf(int copies, Condition condition) {
