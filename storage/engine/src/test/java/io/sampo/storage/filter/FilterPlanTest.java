@@ -343,7 +343,7 @@ final class FilterPlanTest {
                 rows,
                 TestRows.NO_TIMEOUT)
             .newTest(rows::payload);
-    test.test(0);
+    var _ = test.test(0);
     assertThat(rows.fetches).isOne();
     var byId =
         FilterPlan.of(
@@ -351,7 +351,7 @@ final class FilterPlanTest {
                 rows,
                 TestRows.NO_TIMEOUT)
             .newTest(rows::payload);
-    byId.test(0);
+    assertThat(byId.test(0)).isFalse();
     assertThat(rows.fetches).isOne();
   }
 

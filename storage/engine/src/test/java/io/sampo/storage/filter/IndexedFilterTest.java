@@ -212,7 +212,7 @@ final class IndexedFilterTest {
 
   private static long countMatches(TestRows rows, Condition condition) {
     var plan = FilterPlan.of(Filter.must(condition), rows, TestRows.NO_TIMEOUT);
-    return IntStream.range(0, rows.rows()).filter(plan.newTest(rows::payload)::test).count();
+    return IntStream.range(0, rows.rows()).filter(plan.newTest(rows::payload)).count();
   }
 
   @Test
@@ -341,7 +341,7 @@ final class IndexedFilterTest {
     assertThat(plan.exact()).isFalse();
     assertThat(plan.candidates()).isNotNull();
     assertThat(plan.candidates()).containsExactly(0, 2);
-    plan.newTest(rows::payload).test(1);
+    assertThat(plan.newTest(rows::payload).test(1)).isFalse();
     assertThat(rows.fetches).isZero();
   }
 

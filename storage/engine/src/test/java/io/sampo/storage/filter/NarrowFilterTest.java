@@ -88,7 +88,7 @@ class NarrowFilterTest {
             .newTest(rows::payload);
     for (int owner : List.of(0, 7, OWNERS - 1)) {
       var both = plan(rows, owner, broad, FilterAccess.BEST_ROWS).newTest(rows::payload);
-      assertThat(IntStream.range(0, ROWS).filter(both::test).toArray())
+      assertThat(IntStream.range(0, ROWS).filter(both).toArray())
           .as(broad)
           .isEqualTo(
               IntStream.range(0, ROWS)
@@ -209,7 +209,7 @@ class NarrowFilterTest {
         var lookup = plan(rows, 7, nested, FilterAccess.INDEX_ONLY);
         assertThat(plan.exact()).as(nested).isFalse();
         assertThat(lookup.exact()).as(nested).isTrue();
-        assertThat(IntStream.range(0, ROWS).filter(plan.newTest(rows::payload)::test).toArray())
+        assertThat(IntStream.range(0, ROWS).filter(plan.newTest(rows::payload)).toArray())
             .as(nested)
             .isEqualTo(Objects.requireNonNull(lookup.candidates()).toArray());
       }

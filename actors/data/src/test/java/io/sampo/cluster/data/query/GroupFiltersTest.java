@@ -84,7 +84,7 @@ class GroupFiltersTest {
 
     List<Integer> matching(Filter filter) {
       return IntStream.range(0, rows())
-          .filter(plan(filter).newTest(payloads::get)::test)
+          .filter(plan(filter).newTest(payloads::get))
           .boxed()
           .toList();
     }
