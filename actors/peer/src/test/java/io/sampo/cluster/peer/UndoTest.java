@@ -256,7 +256,7 @@ class UndoTest {
     stop(2);
     PeerFolders.copy(storage(2).resolve("collections/c"), folder.resolve("alone-2"));
     start(1, 2);
-    Polling.await(() -> count(1, "c", null) == 90 && entry().unsettledShards().isEmpty());
+    Polling.await(() -> count(1, "c", null) == 90 && count(2, "c", null) == 90);
 
     // The deletion finds one replica Dead and three Active, all as they were before the merge.
     var markDead =
@@ -266,7 +266,8 @@ class UndoTest {
             peer(1).id(),
             ReplicaState.ACTIVE,
             ReplicaState.DEAD);
-    get(peer(1).node().metadataPlane().commands().execute(markDead, PATIENCE));
+    // A replica can still leave Active after the points have merged, which refuses the command.
+    Polling.await(() -> entry().unsettledShards().isEmpty() && isAccepted(markDead));
     long deletion = delete(null);
     for (int id : List.of(1, 2)) {
       for (var shard : List.of("0", "1")) {
@@ -477,6 +478,16 @@ class UndoTest {
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, only(key));
     get(peer(via).node().points().update(collection, upsert, UpdateFixtures.WAIT));
+  }
+
+  private boolean isAccepted(CatalogCommand command) {
+    return get(
+        peer(1)
+            .node()
+            .metadataPlane()
+            .commands()
+            .execute(command, PATIENCE)
+            .handle((_, failure) -> failure == null));
   }
 
   private long count(int id, String collection, @Nullable ShardKey key) {
