@@ -145,7 +145,7 @@
       <dependency><groupId>org.brotli</groupId><artifactId>dec</artifactId><version>0.1.2</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>
       <!-- Data files of sampo load and export: Parquet and its codecs, xz, and CSV. The server loads none of them. -->
-      <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>1.1.0.Beta3</version></dependency>
+      <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>1.1.0.Final</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.13</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.17.1</version></dependency>
