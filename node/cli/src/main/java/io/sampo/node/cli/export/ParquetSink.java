@@ -2,12 +2,12 @@ package io.sampo.node.cli.export;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.hardwood.OutputFile;
-import dev.hardwood.metadata.CompressionCodec;
 import dev.hardwood.metadata.LogicalType;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.metadata.RepetitionType;
 import dev.hardwood.schema.FileSchema;
 import dev.hardwood.writer.ColumnEncoding;
+import dev.hardwood.writer.Compression;
 import dev.hardwood.writer.ListBuilder;
 import dev.hardwood.writer.ParquetFileWriter;
 import dev.hardwood.writer.RowWriter;
@@ -69,8 +69,8 @@ final class ParquetSink implements PointSink {
     addKey(schema, "payload", KeyType.JSON);
     var config =
         WriterConfig.builder()
-            .codec(CompressionCodec.ZSTD)
-            .encoding(ColumnEncoding.PLAIN)
+            .compression(Compression.zstd())
+            .defaultEncoding(ColumnEncoding.PLAIN)
             .rowGroupBufferTargetBytes(ROW_GROUP_BYTES)
             .build();
     file = ParquetFileWriter.create(new StreamFile(stream), schema.build(), config);
@@ -93,20 +93,13 @@ final class ParquetSink implements PointSink {
   }
 
   private static void addKey(FileSchema.Builder schema, String name, KeyType type) {
-    switch (type) {
-      case INTEGER ->
-          schema.addColumn(
-              name,
-              PhysicalType.INT64,
-              RepetitionType.REQUIRED,
-              LogicalType.intType(Long.SIZE, false));
-      case STRING ->
-          schema.addColumn(
-              name, PhysicalType.BYTE_ARRAY, RepetitionType.REQUIRED, LogicalType.string());
-      case JSON ->
-          schema.addColumn(
-              name, PhysicalType.BYTE_ARRAY, RepetitionType.REQUIRED, LogicalType.json());
-    }
+    LogicalType values =
+        switch (type) {
+          case INTEGER -> LogicalType.intType(Long.SIZE, false);
+          case STRING -> LogicalType.string();
+          case JSON -> LogicalType.json();
+        };
+    schema.primitive(name, values, RepetitionType.REQUIRED);
   }
 
   private static void addVector(FileSchema.Builder schema, String column, ColumnShape shape) {
@@ -130,9 +123,8 @@ final class ParquetSink implements PointSink {
                           RepetitionType.REQUIRED,
                           element ->
                               element.primitive(
-                                  PhysicalType.INT32,
-                                  RepetitionType.REQUIRED,
-                                  LogicalType.intType(Integer.SIZE, false)))
+                                  LogicalType.intType(Integer.SIZE, false),
+                                  RepetitionType.REQUIRED))
                       .list("values", RepetitionType.REQUIRED, floats));
     }
   }
@@ -233,6 +225,11 @@ final class ParquetSink implements PointSink {
 
     @Override
     public long position() {
+      return position;
+    }
+
+    @Override
+    public long length() {
       return position;
     }
 

@@ -204,10 +204,8 @@ final class ParquetValues {
         yield item -> integer(values[item], type);
       }
       case INT96, BYTE_ARRAY, FIXED_LEN_BYTE_ARRAY -> {
-        var bytes = reader.getBinaryValues();
-        var starts = reader.getBinaryStarts();
-        var ends = reader.getBinaryEnds();
-        yield item -> binary(Arrays.copyOfRange(bytes, starts[item], ends[item]), leaf);
+        var values = reader.getBinaryValues();
+        yield item -> binary(values.getBinary(item), leaf);
       }
     };
   }

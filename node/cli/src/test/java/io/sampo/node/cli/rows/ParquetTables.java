@@ -26,11 +26,10 @@ public final class ParquetTables {
     var optional = RepetitionType.OPTIONAL;
     examples.forEach((name, value) -> {
       switch (value) {
-        case Long _ -> schema.addColumn(name, PhysicalType.INT64, optional);
-        case Double _ -> schema.addColumn(name, PhysicalType.DOUBLE, optional);
-        case Boolean _ -> schema.addColumn(name, PhysicalType.BOOLEAN, optional);
-        case String _ ->
-            schema.addColumn(name, PhysicalType.BYTE_ARRAY, optional, LogicalType.string());
+        case Long _ -> schema.primitive(name, PhysicalType.INT64, optional);
+        case Double _ -> schema.primitive(name, PhysicalType.DOUBLE, optional);
+        case Boolean _ -> schema.primitive(name, PhysicalType.BOOLEAN, optional);
+        case String _ -> schema.primitive(name, LogicalType.string(), optional);
         default ->
             schema.list(
                 name, optional, element -> element.primitive(PhysicalType.DOUBLE, optional));
