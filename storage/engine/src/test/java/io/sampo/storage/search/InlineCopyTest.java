@@ -34,9 +34,14 @@ class InlineCopyTest {
 
   private RecallHarness indexed(
       VectorDistribution data, Distance metric, @Nullable Boolean inlineStorage) {
+    return indexed(data, metric, inlineStorage, 20);
+  }
+
+  private RecallHarness indexed(
+      VectorDistribution data, Distance metric, @Nullable Boolean inlineStorage, int queries) {
     var hnsw = new HnswConfig(null, null, null, null, null, null, inlineStorage, null, null, null);
     var params = new VectorParams(128, metric, hnsw, null, null, null, null, false);
-    var rig = new RecallHarness(folder, data, params, POINTS);
+    var rig = new RecallHarness(folder, data, params, POINTS, queries);
     rig.fill();
     rig.index(null);
     return rig;
@@ -69,7 +74,8 @@ class InlineCopyTest {
     "UNEQUAL_LENGTHS, DOT"
   })
   void aCopyFindsAsMuchAsItsGraph(VectorDistribution data, Distance metric) {
-    try (var rig = indexed(data, metric, null)) {
+    // With 20 queries, the recall's standard error would be as large as the margin.
+    try (var rig = indexed(data, metric, null, 200)) {
       double compact = rig.recall(PARAMS, 1);
 
       searchOften(rig);
