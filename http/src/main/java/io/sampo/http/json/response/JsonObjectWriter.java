@@ -47,13 +47,16 @@ record JsonObjectWriter(JsonGenerator out) {
     return values.isEmpty() ? this : field(name, values);
   }
 
-  /** Writes a field even if its value is {@code null}. */
+  /** Writes a field even if its value is {@code null}. Scalars are too small for the binder. */
   JsonObjectWriter field(String name, @Nullable Object value) throws IOException {
     out.writeFieldName(name);
     switch (value) {
       case null -> out.writeNull();
       case String text -> out.writeString(text);
+      case Boolean flag -> out.writeBoolean(flag);
+      case Integer number -> out.writeNumber(number);
       case Long number -> out.writeNumber(number);
+      case Double number -> out.writeNumber(number);
       case Distance distance -> out.writeString(JsonEnumNames.of(distance));
       default -> ApiJson.write(value, out);
     }

@@ -176,7 +176,12 @@ public final class RowMetadataFile {
   }
 
   public PointId id(int row) {
-    return isUuid(row) ? new PointId.Uuid(high(row), low(row)) : new PointId.Num(low(row));
+    var chunk = chunk(row);
+    long at = at(row);
+    long low = chunk.get(LONG, at + 8);
+    return (chunk.get(LONG, at + FLAGS) & 1) != 0
+        ? new PointId.Uuid(chunk.get(LONG, at), low)
+        : new PointId.Num(low);
   }
 
   public long operation(int row) {
@@ -221,7 +226,7 @@ public final class RowMetadataFile {
 
   /** Confirms a match of an id's hash. Collisions are rare, so a row that differs is verified. */
   public boolean hasId(int row, long high, long low, boolean uuid) {
-    if (low(row) == low && high(row) == high && isUuid(row) == uuid) {
+    if (compareId(row, uuid, high, low) == 0) {
       return true;
     }
     verify(row);
@@ -230,31 +235,25 @@ public final class RowMetadataFile {
 
   /** Compares the ids of two rows, consistently with {@link PointId#compareTo}. */
   public int compareIds(int row, RowMetadataFile other, int otherRow) {
-    return compareIds(
-        isUuid(row),
-        high(row),
-        low(row),
-        other.isUuid(otherRow),
-        other.high(otherRow),
-        other.low(otherRow));
+    return compareId(row, other.isUuid(otherRow), other.high(otherRow), other.low(otherRow));
   }
 
   /** Compares a row's id with {@code id}. */
   public int compareId(int row, PointId id) {
     return switch (id) {
-      case PointId.Num(var value) -> compareIds(isUuid(row), high(row), low(row), false, 0, value);
-      case PointId.Uuid(var high, var low) ->
-          compareIds(isUuid(row), high(row), low(row), true, high, low);
+      case PointId.Num(var value) -> compareId(row, false, 0, value);
+      case PointId.Uuid(var high, var low) -> compareId(row, true, high, low);
     };
   }
 
-  private static int compareIds(
-      boolean uuid, long high, long low, boolean otherUuid, long otherHigh, long otherLow) {
+  private int compareId(int row, boolean otherUuid, long otherHigh, long otherLow) {
+    var chunk = chunk(row);
+    long at = at(row);
+    boolean uuid = (chunk.get(LONG, at + FLAGS) & 1) != 0;
     if (uuid != otherUuid) {
       return uuid ? 1 : -1;
     }
-    return high != otherHigh
-        ? Long.compareUnsigned(high, otherHigh)
-        : Long.compareUnsigned(low, otherLow);
+    int order = Long.compareUnsigned(chunk.get(LONG, at), otherHigh);
+    return order != 0 ? order : Long.compareUnsigned(chunk.get(LONG, at + 8), otherLow);
   }
 }
