@@ -5,9 +5,12 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.io.SourceCheckout;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,9 +131,18 @@ public final class ConfigLoader {
     return Stream.iterate(config.path(key), Objects::nonNull, Path::getParent)
         .filter(path -> Files.exists(path, LinkOption.NOFOLLOW_LINKS))
         .findFirst()
-        .filter(path -> !Files.isDirectory(path))
+        .filter(ConfigLoader::isNoFolder)
         .map(path ->
             "%s is \"%s\", but %s is not a folder".formatted(key.path(), config.get(key), path));
+  }
+
+  /** Returns false after an I/O error, which the folder's first use reports as what it is. */
+  private static boolean isNoFolder(Path path) {
+    try {
+      return !Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
+    } catch (IOException e) {
+      return e instanceof NoSuchFileException; // a broken link
+    }
   }
 
   /** Goes on using the data that an earlier release put into a folder named ~, and warns of it. */
