@@ -203,7 +203,7 @@ class CopyFidelityTest {
           "{'vectors': " + PLAIN + ", 'sharding_method': 'custom', 'shard_number': 1}");
       for (var key :
           List.of(
-              "'gold', 'replication_factor': 2",
+              "'gold', 'replication_factor': 1",
               "'next', 'initial_state': 'Partial'",
               "'wide', 'shards_number': 3")) {
         east.call("PUT /collections/c/shards", "{'shard_key': " + key + "}");
@@ -212,13 +212,10 @@ class CopyFidelityTest {
           "PUT /collections/c/points?wait=true",
           "{'shard_key': 'wide', 'points': [{'id': 1, 'vector': [1, 2]}]}");
       var all =
-          List.of(
-              "gold Active",
-              "gold Active",
-              "next Partial",
-              "wide Active",
-              "wide Active",
-              "wide Active");
+          Stream.concat(
+                  Stream.of("gold Active", "next Partial"),
+                  Stream.generate(() -> "wide Active").limit(3 * 2))
+              .toList();
       assertThat(replicas(east, "c")).isEqualTo(all);
       var backup = east.call("POST /backups", "").path("name").asText();
       east.call("PATCH /collections/c", "{'metadata': {'sampo_changes': {'retain_sec': 600}}}");
@@ -226,10 +223,10 @@ class CopyFidelityTest {
 
       east.call("POST /restores", "{'collection': 'c', 'at': 'latest', 'as': 'moment'}");
       east.call("PUT /collections/fork", "{'metadata': {'sampo_fork_of': 'c'}}");
-      east.call("PUT /collections/c/shards", "{'shard_key': 'late', 'replication_factor': 2}");
+      east.call("PUT /collections/c/shards", "{'shard_key': 'late', 'replication_factor': 1}");
       var later = "{'collection': 'c', 'at': '" + Instant.now().plusMillis(1) + "', 'as': 'later'}";
       TestSite.await(() -> east.send("POST /restores", later, TestSite.KEY).statusCode() == 200);
-      assertThat(replicas(east, "later")).filteredOn("late Active"::equals).hasSize(2);
+      assertThat(replicas(east, "later")).filteredOn("late Active"::equals).hasSize(1);
       east.call("DELETE /collections/c", "");
       east.call("POST /backups/" + backup + "/restore", "");
 

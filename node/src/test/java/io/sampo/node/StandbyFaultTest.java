@@ -115,7 +115,9 @@ class StandbyFaultTest {
 
   private static boolean hasMore(TestSite source, String id) {
     var cursor = feed(source, "{'kind': 'open', 'collection': '" + id + "'}").path("cursor");
-    var read = "{'kind': 'read', 'known': {'cursor': " + cursor + ", 'definition': 'KNOWN'}}";
+    var read =
+        "{'kind': 'read', 'knowsRollbacks': true, 'known': {'cursor': %s, 'definition': 'KNOWN'}}"
+            .formatted(cursor);
     var definition = feed(source, read).path("fingerprint").asText();
     return feed(source, read.replace("KNOWN", definition)).at("/operations/more").asBoolean();
   }

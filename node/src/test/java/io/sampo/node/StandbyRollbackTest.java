@@ -124,7 +124,7 @@ class StandbyRollbackTest {
     assertThat(west.call("GET /collections/c", "").path("payload_schema")).isEmpty();
     var readOfEarlierRelease =
         "{'kind': 'read', 'known': {'cursor': " + head.path("cursor") + ", 'definition': ''}}";
-    assertThat(east.expect(503, "POST /standby/feed", readOfEarlierRelease))
-        .contains("The standby keeps its points");
+    assertThat(east.expect(400, "POST /standby/feed", readOfEarlierRelease))
+        .contains("0.6.0 or later");
   }
 }

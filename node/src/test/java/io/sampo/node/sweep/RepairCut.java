@@ -1,5 +1,8 @@
 package io.sampo.node.sweep;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sampo.storage.io.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,10 +119,11 @@ record RepairCut(Damage damage) implements Combination, Round {
       Violation.unless(
           !Folders.files(site.home(0).resolve("storage/salvaged")).isEmpty(),
           "the damaged files are gone");
-      Patience.retry(() ->
-          Violation.unless(
-              Health.issues(client, repaired.name()).toString().contains("MISSING_POINTS"),
-              "no issue names the loss"));
+      // A cut between the loss's report and the record's change repeats the report.
+      Patience.retry(() -> Violation.unless(!isLossy(site), "the loss is not announced"));
+      Violation.unless(
+          Health.issues(client, repaired.name()).toString().contains("MISSING_POINTS"),
+          "no issue names the loss");
       client.call("DELETE /issues");
     }
     awaitRepair(site, repaired, names);
@@ -127,6 +131,11 @@ record RepairCut(Damage damage) implements Combination, Round {
     model.upsert(client, Model.every(19, 1), 2);
     model.checkRetrieval(client);
     model.checkFilters(client);
+  }
+
+  private static boolean isLossy(Site site) {
+    return new String(LocalDisk.INSTANCE.read(site.home(0).resolve(SHARD, "copy")), UTF_8)
+        .contains("LOSSY");
   }
 
   /** Reads on every peer, so that each replica notices its damage. A wrong answer fails at once. */

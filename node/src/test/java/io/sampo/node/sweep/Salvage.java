@@ -30,7 +30,6 @@ final class Salvage {
         lost.isEmpty() || Health.issues(client, model.name()).toString().contains("MISSING_POINTS"),
         "no issue names the loss of %s",
         lost);
-    client.call("DELETE /issues");
     Violation.unless(
         damages.stream().anyMatch(damage -> lost.size() <= mostLost(damage)),
         "the salvage loses %d points, also intact ones: %s",

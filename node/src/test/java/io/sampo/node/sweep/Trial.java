@@ -250,6 +250,9 @@ final class Trial {
             e.getMessage());
         if (!site.isCluster() && !salvaged) {
           salvaged = Salvage.runIfAdvised(clients.getFirst(), model, damages());
+          if (salvaged) {
+            clients.getFirst().call("DELETE /issues");
+          }
         }
         patience.pauseOrThrow(new Violation("nothing repairs the damage: " + e.getMessage()));
       }
