@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Keeps each {@link ShardKeyPlacement} in step with its key.
@@ -43,9 +44,10 @@ public final class ShardKeyPlacementRules {
   }
 
   private void follow(CatalogCommand command, CatalogEvent event) {
-    if (event instanceof CatalogEvent.ShardKeyCreated created
-        && command instanceof CreateShardKey create) {
-      create(entry(created.collection()), create);
+    if (event instanceof CatalogEvent.ShardKeyCreated created) {
+      creations(command)
+          .filter(create -> create.key().equals(created.key()))
+          .forEach(create -> create(entry(created.collection()), create));
     } else if (event instanceof CatalogEvent.ShardKeyDropped(_, var name, var key)) {
       // A fork drops keys of a collection that it has only just created, and adds them again.
       state.resolve(name).ifPresent(entry -> put(entry, key, ShardKeyPlacement.ANY));
@@ -69,6 +71,14 @@ public final class ShardKeyPlacementRules {
     } else if (command instanceof StartResharding start && event.index() == state.index() + 1) {
       state.collection(start.collection()).ifPresent(entry -> follow(entry, start));
     }
+  }
+
+  /** A standby wraps the commands that create its source's keys. */
+  private static Stream<CreateShardKey> creations(CatalogCommand command) {
+    if (command instanceof CatalogCommand.ChangeStandby change) {
+      return change.commands().stream().flatMap(ShardKeyPlacementRules::creations);
+    }
+    return command instanceof CreateShardKey create ? Stream.of(create) : Stream.empty();
   }
 
   private CollectionEntry entry(String name) {

@@ -40,6 +40,16 @@ class ShardKeyPlacementRulesTest {
   }
 
   @Test
+  void aKeyThatAStandbyCreatesKeepsItsOwnFactor() {
+    var create =
+        new CatalogCommand.CreateShardKey("c", SEVEN, List.of(peers(1)), ACTIVE, false, null, 1);
+
+    execute(new CatalogCommand.ChangeStandby(null, null, 0, List.of(create)));
+
+    assertThat(ShardKeyPlacement.of(state, entry(state).uuid(), SEVEN).replicas()).isOne();
+  }
+
+  @Test
   void aForkHasThePlacementAfterItsSourceIsDeleted() {
     execute(
         new CatalogCommand.StartFork(
