@@ -22,7 +22,10 @@ class InferenceClusterTest extends ClusterTestBase {
       receiver.set("inference.providers.mock.rerank_models", "ranker");
       cluster.start();
       var collection = receiver.below("/collections/c");
-      collection.call("PUT", "", "{'vectors': {'size': 3, 'distance': 'Dot'}, 'shard_number': 2}");
+      collection.call(
+          "PUT",
+          "",
+          "{'vectors': {'size': 3, 'distance': 'Dot'}, 'shard_number': 2, 'replication_factor': 1}");
       var points =
           Json.points(
               0,

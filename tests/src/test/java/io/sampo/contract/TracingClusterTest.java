@@ -66,7 +66,11 @@ class TracingClusterTest {
     cluster.peer(0).set("tracing.endpoint", "http://127.0.0.1:" + port);
     cluster.peer(0).set("tracing.sample_ratio", "0");
     cluster.start();
-    send("PUT", "/collections/c", "", "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2}");
+    send(
+        "PUT",
+        "/collections/c",
+        "",
+        "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2,'replication_factor':1}");
   }
 
   private static boolean isListening(int port) {
