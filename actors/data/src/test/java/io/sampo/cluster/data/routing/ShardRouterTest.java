@@ -6,6 +6,7 @@ import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
 import static io.sampo.cluster.control.catalog.ThreeReplicas.state;
 import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.DEAD;
+import static io.sampo.shard.model.ReplicaState.LISTENER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -530,6 +531,17 @@ class ShardRouterTest {
 
     assertThat(written).succeedsWithin(PATIENCE);
     assertThat(handedTo).containsExactly(new PeerId(0));
+  }
+
+  @Test
+  void aStrongWriteDoesNotDependOnAListenerWithTheHighestId() {
+    own.leads = true;
+    catalog.publish(state(2, ACTIVE, ACTIVE, LISTENER));
+
+    var written = router.write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.STRONG, null));
+
+    assertThat(written).succeedsWithin(PATIENCE);
+    assertThat(handedTo).containsExactly(OTHER);
   }
 
   @Test

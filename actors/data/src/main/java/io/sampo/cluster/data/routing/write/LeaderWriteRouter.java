@@ -253,12 +253,14 @@ public final class LeaderWriteRouter {
     seenEpoch = set.leader().epoch();
     failedElsewhere = Optional.empty();
     var leaders = WriteLeaderCandidateQueue.of(order);
-    var highest = set.states().lastKey();
-    return ordering(set) == Ordering.STRONG
-            && !order.contains(highest)
-            && !highest.equals(set.self())
-        ? requireRunning(highest).thenCompose(_ -> tryLeader(leaders))
-        : tryLeader(leaders);
+    if (ordering(set) != Ordering.STRONG) {
+      return tryLeader(leaders);
+    }
+    // A candidate is in sync, so the list of regular replicas is not empty.
+    var highest = set.regular().getLast();
+    return order.contains(highest) || highest.equals(set.self())
+        ? tryLeader(leaders)
+        : requireRunning(highest).thenCompose(_ -> tryLeader(leaders));
   }
 
   /**
