@@ -6,6 +6,7 @@ import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.cluster.data.feed.Gap;
+import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.Origin;
 import io.sampo.storage.model.RejectedException;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -112,6 +114,9 @@ final class ChainWriter {
 
   private FeedCursor cursor;
   private long bytes;
+
+  /** By log, the stored operation with the latest timestamp. */
+  private Map<ShardLog, OperationDates.Dated> newest = Map.of();
 
   /**
    * The last reading of the clock that this writer has adopted. It dates by the clock as it was set
@@ -362,7 +367,7 @@ final class ChainWriter {
       // If the clock was set back, an operation with an old time was accepted after that step, and
       // so is dated no earlier than the start of this round.
       boolean isSetBack = context.nowMillis() < started - Timeline.MAX_STEP_MILLIS;
-      operationDates = new OperationDates(completeMillis, isSetBack ? started : 0);
+      operationDates = new OperationDates(completeMillis, isSetBack ? started : 0, newest);
     }
 
     Optional<String> run(BooleanSupplier confirm) {
@@ -514,6 +519,7 @@ final class ChainWriter {
         definitionDates.forget(complete);
       }
       cursor = next;
+      newest = operationDates.newest();
       completeMillis = complete;
       sections.clear();
       pendingBytes = 0;

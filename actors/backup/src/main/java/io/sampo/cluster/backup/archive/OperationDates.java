@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.storage.model.Stamp;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,9 +12,16 @@ import java.util.Map;
  * may be wrong. Its date is therefore limited to what is possible: after the last complete moment,
  * when the operation did not exist yet, and not after the present. So no operation is added to a
  * moment that could already be restored. An operation whose own time is not after that moment is
- * <i>late</i>. Not thread-safe.
+ * <i>late</i>.
+ *
+ * <p>An operation is also dated no earlier than one of its log that has an earlier timestamp and
+ * was read before it. After a change of leader, a moment could otherwise have an edit but not the
+ * deletion that preceded it. Not thread-safe.
  */
 final class OperationDates {
+  /** An operation's timestamp, and the date that it was given. */
+  record Dated(Stamp stamp, long millis) {}
+
   private final long completeMillis;
   private final long lateMillis;
   private final Map<ShardLog, Long> latest = new HashMap<>();
@@ -24,13 +32,19 @@ final class OperationDates {
    */
   private final Map<ShardLog, Long> floors = new HashMap<>();
 
+  /** By log, the operation with the latest timestamp. */
+  private final Map<ShardLog, Dated> newest;
+
   /**
    * Creates the dates of a round.
    *
    * @param completeMillis the last complete moment before the round
    * @param lateMillis the earliest date for a late operation
+   * @param newest the result of {@link #newest} when the last chunk was stored
    */
-  OperationDates(long completeMillis, long lateMillis) {
+  OperationDates(long completeMillis, long lateMillis, Map<ShardLog, Dated> newest) {
+    this.newest = new HashMap<>(newest);
+    this.newest.values().removeIf(dated -> dated.millis() <= completeMillis);
     this.completeMillis = completeMillis;
     this.lateMillis = Math.max(lateMillis, completeMillis + 1);
   }
@@ -42,6 +56,11 @@ final class OperationDates {
       floors.put(log, Math.max(lateMillis, latest.getOrDefault(log, 0L)));
     }
     millis = Math.max(millis, floors.getOrDefault(log, 0L));
+    var before = newest.get(log);
+    if (before == null || operation.stamp().isAfter(before.stamp())) {
+      millis = before == null ? millis : Math.max(millis, before.millis());
+      newest.put(log, new Dated(operation.stamp(), millis));
+    }
     latest.merge(log, millis, Math::max);
     return new FeedOperation(
         operation.stamp(),
@@ -49,5 +68,9 @@ final class OperationDates {
         operation.origin(),
         Instant.ofEpochMilli(millis),
         operation.vectorVersion());
+  }
+
+  Map<ShardLog, Dated> newest() {
+    return Map.copyOf(newest);
   }
 }

@@ -122,7 +122,17 @@ class ChainWriterTest {
     }
 
     Chunk.Section log(ShardLog log, long millis, UpdateOperation update, long vectorVersion) {
-      var stamp = new Stamp(new PeerId(++writers), 1, 1, millis << 16);
+      return log(log, millis, update, vectorVersion, millis);
+    }
+
+    /** Logs a write whose timestamp is ahead of its leader's clock, as after a faster leader. */
+    Chunk.Section logStamped(long stampMillis, long millis) {
+      return log(LOG, millis, WRITE, 0, stampMillis);
+    }
+
+    private Chunk.Section log(
+        ShardLog log, long millis, UpdateOperation update, long vectorVersion, long stampMillis) {
+      var stamp = new Stamp(new PeerId(++writers), 1, 1, stampMillis << 16);
       var operation =
           new FeedOperation(
               stamp, update, Origin.CLIENT, Instant.ofEpochMilli(millis), vectorVersion);
@@ -273,6 +283,23 @@ class ChainWriterTest {
 
     assertThat(writesAt(5499)).isEmpty();
     assertThat(writesAt(5500)).containsExactly(stampOf(first), stampOf(slow), stampOf(next));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMomentHasNoWriteWithoutThoseThatItFollows(boolean isStoredBetween) {
+    var peer = new Peer(1, PLAIN);
+    var fast = peer.logStamped(5000, 5000);
+    var concurrent = peer.logStamped(3000, 3000);
+    if (isStoredBetween) {
+      peer.round(5500, false);
+    }
+    var following = peer.logStamped(5001, 4000);
+    peer.round(6000, true);
+
+    assertThat(writesAt(4999)).containsExactly(stampOf(concurrent));
+    assertThat(writesAt(5000))
+        .containsExactly(stampOf(fast), stampOf(concurrent), stampOf(following));
   }
 
   @Test
