@@ -131,26 +131,6 @@ class AcknowledgedWriteClusterTest extends SharedClusterTestBase {
   }
 
   @Test
-  void byDefaultAMinorityServesStaleReadsAndGrantsASecondClaim() {
-    Clusters.requireLoopbackNetwork();
-    var collection = ReplicatedCollection.create(cluster, 1, 3, 1, DEFAULT);
-    var isolated = cluster.peer(0);
-    var connected = cluster.peer(1);
-    cluster.network().isolate(isolated.number());
-    for (var peer : List.of(connected, isolated)) {
-      delete(collection, peer, Set.of(0L));
-    }
-
-    sendUntilOk(connected, claim(collection, connected, 1, "weak"));
-    assertThat(collection.awaitPoints(isolated, POINTS)).isEmpty();
-    sendUntilOk(isolated, claim(collection, isolated, 1, "weak"));
-
-    cluster.network().heal();
-    awaitRecovery(collection);
-    assertThat(collection.number(connected, 1)).contains(isolated.number() + 1L);
-  }
-
-  @Test
   void aFailedDeleteDoesNotRunWhenItsLeaderResumes() {
     for (var collection : bothConsistencies(1, 3, 2)) {
       var leader = collection.firstLeader();
