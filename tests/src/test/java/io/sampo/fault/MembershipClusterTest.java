@@ -208,9 +208,9 @@ class MembershipClusterTest extends ClusterTestBase {
     assertThat(peer.logs("Can't initialize consensus")).isTrue();
   }
 
-  /** Creates a collection with a shard on every peer. */
+  /** Creates a collection of which every peer has a shard's only replica. */
   private static void spread(LocalCluster cluster) {
-    cluster.peer(0).create("everywhere").require(200);
+    cluster.peer(0).create("everywhere", "'replication_factor': 1").require(200);
     cluster.awaitEverywhere("everywhere");
   }
 }
