@@ -3,7 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Waits;
-import io.sampo.peers.Clusters;
+import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.SharedClusterTestBase;
 import java.nio.file.Files;
@@ -50,6 +50,7 @@ class ReplicaFaultTest extends SharedClusterTestBase {
 
   @Test
   void withoutAMajorityWritesThatNeedOneReplicaAreAnsweredSoon() {
+    cluster = startServingInMinority();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var alive = cluster.peer(0);
     collection.write(alive, 1, 1);
@@ -164,7 +165,7 @@ class ReplicaFaultTest extends SharedClusterTestBase {
       killed.kill();
       Waits.pause(ABSENCE);
       killed.launch();
-      cluster.awaitOk("answer", () -> killed.get("/healthz"));
+      cluster.awaitTrue("answer", () -> killed.get("/healthz").isOk());
       cluster.awaitTrue("active replicas", () -> collection.seesAllActive(asked.getFirst()));
       load.check(List.of());
     }
@@ -195,7 +196,7 @@ class ReplicaFaultTest extends SharedClusterTestBase {
   /** The replica is dropped while its peer is unreachable. */
   @Test
   void writesOnlyADroppedReplicaHoldsAreHandedOffWhenItsPeerRestarts() {
-    Clusters.requireLoopbackNetwork();
+    cluster = startServingInMinority();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var alone = cluster.followers().getLast();
     var others = cluster.others(alone);
@@ -240,6 +241,10 @@ class ReplicaFaultTest extends SharedClusterTestBase {
     two.awaitAgreement();
     collection.awaitRecovery();
     assertThat(collection.number(two.peer(1), 7)).contains(107L);
+  }
+
+  private LocalCluster startServingInMinority() {
+    return clusters.cuttable(3).set("cluster.serve_in_minority", "true").start();
   }
 
   /** Returns a peer that is neither the leader nor the coordinator's host. */
