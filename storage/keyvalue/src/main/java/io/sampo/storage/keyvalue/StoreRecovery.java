@@ -90,8 +90,12 @@ record StoreRecovery(
     }
   }
 
-  /** The Java library reads the files of the native one, but not the other way round. */
   private Optional<Database> tryOpen(StoreCopy copy, boolean allowsNative) {
+    // The native library ignores an error in any log but the last, and then deletes that log.
+    if (folder.isNative() && folder.database().logs().size() > 1) {
+      return Optional.empty();
+    }
+    // The Java library reads the files of the native one, but not the other way round.
     if (folder.isNative() && !allowsNative) {
       ImmutableFileOperations.publish(folder.databaseOf(true), folder.databaseOf(false));
       LOG.info("Converted {} for the pure-Java LevelDB", folder.path());

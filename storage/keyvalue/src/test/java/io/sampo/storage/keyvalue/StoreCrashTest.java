@@ -10,6 +10,7 @@ import static io.sampo.storage.keyvalue.TestStores.writeAsEarlierRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,6 +142,33 @@ class StoreCrashTest {
     var torn = Arrays.copyOf(new byte[] {0, 0, 0, 0, 20, 0, 1, 9}, 100);
     Files.write(find(folder(), "MANIFEST-\\d+"), torn, StandardOpenOption.APPEND);
 
+    assertOpensWith(folder(), isNative, 1);
+  }
+
+  @ParameterizedTest
+  @MethodSource(LIBRARIES)
+  void aLogThatFailsToOpenAfterAFailedOpeningIsKept(boolean isNative) throws IOException {
+    try (var store = stores.open(folder(), isNative)) {
+      write(store, 0, 1);
+    }
+    var log = find(folder(), LOG);
+    Files.createFile(log.resolveSibling("000099.log")); // of the failed opening
+    var content = Files.move(log, temp.resolve("content"));
+    var hidden = temp.resolve("hidden");
+    Files.createSymbolicLink(log, content);
+    var disk =
+        watchedDisk((method, path) -> {
+          if (method.equals("truncate")) { // of the mirror, between the survey and the opening
+            ImmutableFileOperations.rename(content, hidden);
+          } else if (method.equals("createFolder") && !path.equals(folder())) {
+            throw StorageException.of(path, new IOException("Too many open files"));
+          }
+        });
+
+    assertThatThrownBy(() -> stores.open(disk, folder(), isNative))
+        .isInstanceOf(StorageException.class);
+
+    Files.move(hidden, content);
     assertOpensWith(folder(), isNative, 1);
   }
 
