@@ -9,6 +9,7 @@ import io.sampo.cluster.data.feed.Gap;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.Origin;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -193,6 +194,7 @@ final class ChainWriter {
               .filter(one -> one.name().has(ChunkName.OPERATIONS))
               .mapToLong(StoredChunk::sizeBytes)
               .sum();
+      writer.recallNewest(chunks);
       return Optional.of(writer);
     } catch (RejectedException e) {
       if (e.rejection().isTransient()) {
@@ -200,6 +202,30 @@ final class ChainWriter {
       }
       return Optional.empty();
     }
+  }
+
+  /**
+   * Reads the operations that earlier writers may have dated beyond the complete moment. They were
+   * stored since the last complete round began, so no chunk of them is less complete than the round
+   * before that.
+   */
+  private void recallNewest(List<StoredChunk> chunks) {
+    long previousMillis =
+        chunks.stream()
+            .mapToLong(chunk -> chunk.name().completeMillis())
+            .filter(millis -> millis < completeMillis)
+            .max()
+            .orElse(0);
+    var dates = new OperationDates(completeMillis, 0, newest);
+    for (var chunk : chunks) {
+      if (chunk.name().completeMillis() >= previousMillis
+          && chunk.name().has(ChunkName.OPERATIONS)) {
+        try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
+          context.chunks().read(chunk, reserved).sections().forEach(dates::recall);
+        }
+      }
+    }
+    newest = dates.newest();
   }
 
   /** Takes the definitions from a copy of the log from now on. */

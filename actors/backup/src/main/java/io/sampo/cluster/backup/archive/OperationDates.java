@@ -70,6 +70,11 @@ final class OperationDates {
         operation.vectorVersion());
   }
 
+  /** Takes note of operations that an earlier writer has dated. */
+  void recall(Chunk.Section section) {
+    section.operations().forEach(operation -> date(section.log(), operation, Long.MAX_VALUE));
+  }
+
   Map<ShardLog, Dated> newest() {
     return Map.copyOf(newest);
   }

@@ -302,6 +302,22 @@ class ChainWriterTest {
         .containsExactly(stampOf(fast), stampOf(concurrent), stampOf(following));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSuccessorDatesAWriteAfterTheStoredOneThatItFollows(boolean isRoundComplete) {
+    var first = new Peer(1, PLAIN);
+    var fast = first.logStamped(5000, 5000);
+    first.round(5000, false);
+    first.logStamped(3000, 3000);
+    first.round(4000, isRoundComplete);
+    var successor = new Peer(2, PLAIN);
+    var following = successor.logStamped(5001, 4500);
+    successor.round(6000, true);
+
+    assertThat(writesAt(4999)).doesNotContain(stampOf(fast), stampOf(following));
+    assertThat(writesAt(5000)).contains(stampOf(fast), stampOf(following));
+  }
+
   @Test
   void aWriteWithAFastClockIsPartOfTheMomentsAfterItsRound() {
     var peer = new Peer(1, PLAIN);
