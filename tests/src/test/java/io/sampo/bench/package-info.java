@@ -1,7 +1,4 @@
-/**
- * Tests of the benchmark harness in {@code tests/footprint}, and a microbenchmark of the disk. A
- * benchmark of a whole server belongs in that harness.
- */
+/** Tests of {@code tests/footprint}, the harness in which a benchmark of a server belongs. */
 @NullMarked
 package io.sampo.bench;
 

@@ -4,10 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.sampo.harness.Http;
 import io.sampo.harness.Json;
-import io.sampo.harness.RawHttpClient;
 import io.sampo.harness.Rest;
-import io.sampo.harness.Waits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -50,14 +48,14 @@ final class MalformedRequests implements Closeable {
   record Stats(String kind, int requests, long slowestMillis) {}
 
   private final Rest server;
-  private final RawHttpClient http;
+  private final URI url;
   private final GrpcTarget grpc;
   private final long seed;
   private final List<String> faults = new ArrayList<>();
 
   MalformedRequests(URI rest, int grpcPort, long seed) {
     this.server = Rest.at(rest);
-    this.http = new RawHttpClient(rest);
+    this.url = rest;
     this.grpc = new GrpcTarget(grpcPort);
     this.seed = seed;
   }
@@ -147,7 +145,7 @@ final class MalformedRequests implements Closeable {
       var name = broken ? KEPT : kind.equals(CREATION) ? NEW : TOY;
       var path = parts[1].replace("{c}", name);
       long start = System.nanoTime();
-      var response = http.send(parts[0], path, JSON, Optional.of(sent), Waits.LIMIT);
+      var response = Http.send(url, parts[0], path, JSON, sent);
       slowest = Math.max(slowest, System.nanoTime() - start);
       if (name.equals(NEW) && response.status() == 200) {
         server.delete(path);
@@ -160,7 +158,7 @@ final class MalformedRequests implements Closeable {
     return new Stats(kind, 2 * each, TimeUnit.NANOSECONDS.toMillis(slowest));
   }
 
-  private static boolean isFine(RawHttpClient.Reply response, boolean broken) {
+  private static boolean isFine(Http.Reply response, boolean broken) {
     int status = response.status();
     if (status == 200 || status == 202) {
       return !broken;
@@ -234,8 +232,7 @@ final class MalformedRequests implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
-    http.close();
+  public void close() {
     grpc.close();
   }
 }

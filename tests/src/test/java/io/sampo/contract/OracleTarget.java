@@ -8,8 +8,8 @@ public interface OracleTarget extends AutoCloseable {
   OracleResponse send(OracleStep step) throws IOException;
 
   /** Deletes all collections and aliases. */
-  void reset() throws IOException;
+  void reset();
 
   @Override
-  void close() throws IOException;
+  default void close() {}
 }

@@ -1,10 +1,9 @@
 package io.sampo.contract;
 
+import io.sampo.harness.Http;
 import io.sampo.harness.Json;
-import io.sampo.harness.RawHttpClient;
 import io.sampo.harness.Request;
 import io.sampo.harness.Rest;
-import io.sampo.harness.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,14 +16,14 @@ import java.util.Map;
 public final class RestTarget implements OracleTarget {
 
   private final Rest server;
-  private final RawHttpClient http;
+  private final URI base;
   private final OpenApiValidator described;
   private final List<String> violations = new ArrayList<>();
 
   /** Connects to a server and loads its OpenAPI document. */
   public RestTarget(URI base) {
     this.server = Rest.at(base);
-    this.http = new RawHttpClient(base);
+    this.base = base;
     this.described = new OpenApiValidator(server.get("/openapi.json").json());
   }
 
@@ -39,8 +38,8 @@ public final class RestTarget implements OracleTarget {
     if (step.body().isPresent()) {
       headers.putIfAbsent("Content-Type", "application/json");
     }
-    var body = step.body().map(text -> text.getBytes(StandardCharsets.UTF_8));
-    var reply = http.send(step.method(), step.path(), headers, body, Waits.LIMIT);
+    var body = step.body().orElse("").getBytes(StandardCharsets.UTF_8);
+    var reply = Http.send(base, step.method(), step.path(), headers, body);
     var json = reply.text().startsWith("{") ? Json.parse(reply.text()) : Json.of(reply.text());
     var response = new OracleResponse(Integer.toString(reply.status()), json, reply.headers());
     described.violation(step.method(), step.path(), response).ifPresent(violations::add);
@@ -59,10 +58,5 @@ public final class RestTarget implements OracleTarget {
           .send(Request.of("POST", "/collections/aliases", "").members("actions", actions))
           .require(200);
     }
-  }
-
-  @Override
-  public void close() throws IOException {
-    http.close();
   }
 }

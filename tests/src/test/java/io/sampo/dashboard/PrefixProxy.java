@@ -1,14 +1,12 @@
 package io.sampo.dashboard;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.sampo.harness.RawHttpClient;
-import io.sampo.harness.Waits;
+import io.sampo.harness.Http;
 import io.sampo.harness.Website;
 import java.io.IOException;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** A reverse proxy that serves a node below a path prefix, and nothing outside it. */
@@ -36,16 +34,14 @@ final class PrefixProxy implements AutoCloseable {
     for (var name : List.of("api-key", "content-type", "accept-encoding")) {
       headers.compute(name, (_, _) -> exchange.getRequestHeaders().getFirst(name));
     }
-    var body = Optional.of(exchange.getRequestBody().readAllBytes());
-    try (var client = new RawHttpClient(node)) {
-      var reply = client.send(exchange.getRequestMethod(), target, headers, body, Waits.LIMIT);
-      reply
-          .headers()
-          .keySet()
-          .retainAll(Set.of("content-type", "content-encoding", "content-security-policy"));
-      reply.headers().forEach(exchange.getResponseHeaders()::set);
-      Website.respond(exchange, reply.status(), reply.body());
-    }
+    var body = exchange.getRequestBody().readAllBytes();
+    var reply = Http.send(node, exchange.getRequestMethod(), target, headers, body);
+    reply
+        .headers()
+        .keySet()
+        .retainAll(Set.of("content-type", "content-encoding", "content-security-policy"));
+    reply.headers().forEach(exchange.getResponseHeaders()::set);
+    Website.respond(exchange, reply.status(), reply.body());
   }
 
   @Override

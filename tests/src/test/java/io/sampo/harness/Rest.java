@@ -20,7 +20,7 @@ public interface Rest {
   }
 
   static Rest at(URI server) {
-    return request -> ConnectionPool.send(server, request);
+    return request -> Http.send(server, request);
   }
 
   /** Returns a client that adds a header to the requests that lack it. */
