@@ -31,13 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QdrantShardPointReader implements AutoCloseable {
 
-  /** Iterates over points, on one thread at a time. */
-  @FunctionalInterface
-  public interface Cursor {
-    /** Returns the next point, or {@code null} at the end. */
-    @Nullable Point next() throws BadSnapshotException;
-  }
-
   private final String path;
   private final ImportMemoryTracker heap;
   private final Arena arena = Arena.ofShared();
@@ -102,13 +95,12 @@ public final class QdrantShardPointReader implements AutoCloseable {
 
   /** Returns a cursor that starts at an id, inclusive, or at the first point. */
   public Cursor from(@Nullable PointId first) {
-    var walk = new Walk(first == null ? 0 : table.lowerBound(first));
-    return () -> UnreadableQdrantDataException.checked(walk::nextPoint).orElse(null);
+    return new Cursor(first == null ? 0 : table.lowerBound(first));
   }
 
   /** Returns true if the shard has this point. */
   public boolean contains(PointId id) throws BadSnapshotException {
-    return UnreadableQdrantDataException.checked(() -> new Walk(table.lowerBound(id)).resolve(id))
+    return UnreadableQdrantDataException.checked(() -> new Cursor(table.lowerBound(id)).resolve(id))
         .isPresent();
   }
 
@@ -118,17 +110,22 @@ public final class QdrantShardPointReader implements AutoCloseable {
     arena.close();
   }
 
-  /** A cursor over the sorted table of point ids. */
-  private final class Walk {
+  /** Iterates over the points of the sorted id table, on one thread at a time. */
+  public final class Cursor {
     private static final int END = Integer.MAX_VALUE;
 
     private long at;
 
-    Walk(long at) {
+    private Cursor(long at) {
       this.at = at;
     }
 
-    Optional<Point> nextPoint() {
+    /** Returns the next point, or {@code null} at the end. */
+    public @Nullable Point next() throws BadSnapshotException {
+      return UnreadableQdrantDataException.checked(this::nextPoint).orElse(null);
+    }
+
+    private Optional<Point> nextPoint() {
       Optional<Point> point = Optional.empty();
       while (point.isEmpty() && at < table.size()) {
         point = resolve(table.id(at));
@@ -140,7 +137,7 @@ public final class QdrantShardPointReader implements AutoCloseable {
      * Consumes all id table entries of a point. Returns the point after WAL replay, or empty if it
      * does not exist.
      */
-    Optional<Point> resolve(PointId id) {
+    private Optional<Point> resolve(PointId id) {
       Mention newest = null;
       while (nextSource(id) < segments.size()) {
         var copy = liveRow(id, nextSource(id));

@@ -6,6 +6,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.qdrant.source.ImportMemoryTracker;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
 import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
@@ -14,6 +15,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +26,6 @@ public final class SegmentReader {
 
   private final SourceFolder folder;
   private final ImportMemoryTracker heap;
-  private final PendingChangesLogReader pending;
   private final Gridstore payloads;
   private final Map<String, VectorStorage> vectors = new LinkedHashMap<>();
 
@@ -40,7 +42,6 @@ public final class SegmentReader {
       ImportMemoryTracker heap) {
     this.folder = state.folder();
     this.heap = heap;
-    this.pending = new PendingChangesLogReader(folder, heap);
     this.payloads = new Gridstore(folder.folder("payload_storage"), heap);
     var dense = state.dense();
     var sparse = state.sparse();
@@ -53,7 +54,7 @@ public final class SegmentReader {
     }
     for (var names : List.of(dense.keySet(), sparse.keySet())) {
       names.removeIf(name -> deletedAt.getOrDefault(name, -1L) > state.version());
-      pending.removeDroppedVectors(names, state.version());
+      removeDroppedVectors(names, state.version());
     }
     dense.forEach((name, its) -> vectors.put(name, VectorStorage.dense(folder, name, its, heap)));
     sparse.forEach((name, its) -> vectors.put(name, VectorStorage.sparse(folder, name, its, heap)));
@@ -72,7 +73,49 @@ public final class SegmentReader {
 
   public void readIds(PointIdMappingListener events) {
     IdTracker.read(folder, events);
-    pending.readDeletions(events);
+    forEachPending(
+        "DeletePoint",
+        change ->
+            events.deleted(
+                change.get("point_id").pointId(),
+                change.get("versions").get("operation_version").integer(0, Long.MAX_VALUE)));
+  }
+
+  /** Removes the names of vectors that were deleted or replaced after this segment version. */
+  private void removeDroppedVectors(Set<String> names, long version) {
+    forEachPending(
+        "VectorNameChange",
+        change -> {
+          for (var intent : change.get("intent").members().values()) {
+            boolean drops =
+                intent.name().equals("Absent")
+                    || intent.get("supersedes_wrapped").as(Boolean.class);
+            if (drops && intent.get("version").integer(0, Long.MAX_VALUE) > version) {
+              names.remove(change.get("vector_name").text());
+            }
+          }
+        });
+  }
+
+  /**
+   * Reads the changes that reached the segment while it was frozen for an optimization or a
+   * snapshot. Qdrant logs them next to the segment's files, as JSON with a 32-bit length prefix.
+   * They may no longer be in the WAL.
+   */
+  private void forEachPending(String type, Consumer<ParsedJsonValue> action) {
+    for (var name : folder.names()) {
+      if (name.startsWith("proxy_changes.") && name.endsWith(".dat")) {
+        var rest = folder.file(name);
+        while (rest.has(0, Integer.BYTES) && rest.has(Integer.BYTES, rest.u32(0))) {
+          var entry = rest.slice(Integer.BYTES, rest.u32(0));
+          var change = ParsedJsonValue.borrowed(entry, Payloads.JSON, heap).get(type);
+          if (!change.isNull()) {
+            action.accept(change);
+          }
+          rest = rest.from(Integer.BYTES + entry.size());
+        }
+      }
+    }
   }
 
   /** Reads the vectors and the payload in a row. */

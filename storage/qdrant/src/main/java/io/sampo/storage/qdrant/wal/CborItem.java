@@ -3,15 +3,18 @@ package io.sampo.storage.qdrant.wal;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -65,7 +68,7 @@ public record CborItem(SourceFile bytes, ImportMemoryTracker heap) {
    * a map whose only key names the variant.
    */
   Map.Entry<String, CborItem> firstMember() {
-    try (var scanner = open(JsonToken.START_OBJECT)) {
+    try (var scanner = new Scanner(JsonToken.START_OBJECT)) {
       bytes.require(scanner.next() == JsonToken.FIELD_NAME, "an operation is empty");
       var name = scanner.name();
       scanner.next();
@@ -84,7 +87,7 @@ public record CborItem(SourceFile bytes, ImportMemoryTracker heap) {
   Map<String, CborItem> members() {
     var members = new LinkedHashMap<String, CborItem>();
     long heapBytes = 0;
-    try (var scanner = open(JsonToken.START_OBJECT)) {
+    try (var scanner = new Scanner(JsonToken.START_OBJECT)) {
       for (var token = scanner.next(); token == JsonToken.FIELD_NAME; ) {
         var name = scanner.name();
         heapBytes += HEAP_BYTES_PER_MEMBER + 2L * name.length();
@@ -103,7 +106,7 @@ public record CborItem(SourceFile bytes, ImportMemoryTracker heap) {
   /** Returns the elements of an array. Only their offsets are on the heap. */
   List<CborItem> elements() {
     var found = IntStream.builder();
-    try (var scanner = open(JsonToken.START_ARRAY)) {
+    try (var scanner = new Scanner(JsonToken.START_ARRAY)) {
       for (var token = scanner.next(); token != JsonToken.END_ARRAY; token = scanner.skipValue()) {
         heap.retain(2L * Integer.BYTES);
         found.add(scanner.offset());
@@ -116,15 +119,77 @@ public record CborItem(SourceFile bytes, ImportMemoryTracker heap) {
     return new LazyList<>(offsets.length - 1, i -> part(offsets[i], offsets[i + 1]));
   }
 
-  private CborScanner open(JsonToken container) throws IOException {
-    return new CborScanner(CBOR, bytes, heap, container);
-  }
-
   private CborItem part(long start, long end) {
     return new CborItem(bytes.slice(start, end - start), heap);
   }
 
   UnreadableQdrantDataException invalid() {
     return bytes.damaged("an operation is invalid");
+  }
+
+  /**
+   * Streams the tokens of this item, whatever its length. Reserves memory for each token, because
+   * the parser buffers some tokens in full.
+   */
+  private final class Scanner implements AutoCloseable {
+    private static final int HEAP_BYTES_PER_BYTE = 8;
+
+    private final CBORParser parser;
+    private long tokenBytes;
+
+    /** Opens a map or an array. */
+    Scanner(JsonToken container) throws IOException {
+
+      this.parser =
+          CBOR.createParser(
+              new FilterInputStream(bytes.stream()) {
+                @Override
+                public int read(byte[] into, int at, int length) throws IOException {
+                  tokenBytes += length;
+                  heap.borrow(bytes.path(), HEAP_BYTES_PER_BYTE * tokenBytes);
+                  return super.read(into, at, length);
+                }
+              });
+      bytes.require(next() == container, "an operation has a value of the wrong type");
+    }
+
+    /**
+     * Returns the next token. Rejects CBOR tags: Qdrant never writes them, and some tags make the
+     * parser keep strings in memory.
+     */
+    JsonToken next() throws IOException {
+      tokenBytes = 0;
+      var token = parser.nextToken();
+      bytes.require(
+          token != null && parser.getCurrentTag() == -1, "an operation is not valid CBOR");
+      return Objects.requireNonNull(token);
+    }
+
+    /** Skips the value that starts at the current token, and returns the token after it. */
+    JsonToken skipValue() throws IOException {
+      for (int depth = parser.currentToken().isStructStart() ? 1 : 0; depth > 0; ) {
+        var token = next();
+        if (token.isStructStart()) {
+          depth++;
+        } else if (token.isStructEnd()) {
+          depth--;
+        }
+      }
+      return next();
+    }
+
+    String name() throws IOException {
+      return parser.currentName();
+    }
+
+    /** Returns the offset of the current token. */
+    int offset() {
+      return (int) parser.currentTokenLocation().getByteOffset();
+    }
+
+    @Override
+    public void close() throws IOException {
+      parser.close();
+    }
   }
 }
