@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -95,7 +96,8 @@ final class QdrantFixtures {
   static Map<String, JsonNode> read(Path source) throws BadSnapshotException {
     var scratch = source.resolveSibling("scratch");
     var memory = new MemoryBudget(16 << 20, Duration.ZERO).open(MemoryBudget.Use.REQUEST);
-    try (var data = QdrantStorageReader.open(source, scratch, QdrantJsonReader.INSTANCE, memory)) {
+    try (var data =
+        QdrantStorageReader.open(source, List.of(), scratch, QdrantJsonReader.INSTANCE, memory)) {
       var collections = new TreeMap<String, JsonNode>();
       for (var collection : data.collections()) {
         collections.put(collection.name(), points(collection));

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,7 @@ class QdrantStorageReaderTest {
     var scratch = folder.resolve("scratch");
     try (var data =
         QdrantStorageReader.open(
-            source, scratch, QdrantJsonReader.INSTANCE, Reservation.UNLIMITED)) {
+            source, List.of(), scratch, QdrantJsonReader.INSTANCE, Reservation.UNLIMITED)) {
       assertThat(data.aliases()).isEqualTo(Map.of("today", "plain"));
     }
   }

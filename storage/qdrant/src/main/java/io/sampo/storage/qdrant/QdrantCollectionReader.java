@@ -36,7 +36,7 @@ record QdrantCollectionReader(
     var settings = new ShardConfigReconstructor(folder, heap);
     var config = settings.config();
     var schema = new QdrantCollectionSchema(config, settings.indexes(), context.json());
-    var shard = new QdrantShard(0, folder, schema, context);
+    var shard = newShard(0, folder, schema);
     return new QdrantCollection(
         "", config.toMap(), plain(settings.indexes()), Map.of(), List.of(shard), List.of());
   }
@@ -60,7 +60,7 @@ record QdrantCollectionReader(
     requireNoOtherShards(local.size() + missing.size());
     var indexes = indexes(local);
     var schema = new QdrantCollectionSchema(config, indexes, context.json());
-    var shards = local.stream().map(id -> new QdrantShard(id, shard(id), schema, context)).toList();
+    var shards = local.stream().map(id -> newShard(id, shard(id), schema)).toList();
     return new QdrantCollection(name, config.toMap(), plain(indexes), keys, shards, missing);
   }
 
@@ -70,6 +70,10 @@ record QdrantCollectionReader(
    */
   static String initializingFlag(String shard) {
     return "shard_" + shard + ".initializing";
+  }
+
+  private QdrantShard newShard(int id, SourceFolder files, QdrantCollectionSchema schema) {
+    return new QdrantShard(id, () -> new QdrantShardPointReader(files, schema, context));
   }
 
   private SourceFolder shard(int id) {

@@ -1,27 +1,19 @@
 package io.sampo.storage.qdrant;
 
-import io.sampo.storage.qdrant.source.SourceFolder;
 import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import java.util.function.Supplier;
 
 /**
  * One shard of a {@link QdrantCollection}. Valid until its {@link QdrantStorageReader} is closed.
  */
 public final class QdrantShard {
   private final int id;
-  private final SourceFolder folder;
-  private final QdrantCollectionSchema schema;
-  private final QdrantReaderDependencies context;
+  private final Supplier<QdrantShardPointReader> opener;
 
-  QdrantShard(
-      int id,
-      SourceFolder folder,
-      QdrantCollectionSchema schema,
-      QdrantReaderDependencies context) {
+  QdrantShard(int id, Supplier<QdrantShardPointReader> opener) {
     this.id = id;
-    this.folder = folder;
-    this.schema = schema;
-    this.context = context;
+    this.opener = opener;
   }
 
   /** Returns the shard id. It is 0 for a shard snapshot, whose files do not record the id. */
@@ -34,7 +26,6 @@ public final class QdrantShard {
    * which takes 64 bytes of temporary disk space per id.
    */
   public QdrantShardPointReader open() throws BadSnapshotException {
-    return UnreadableQdrantDataException.checked(
-        () -> new QdrantShardPointReader(folder, schema, context));
+    return UnreadableQdrantDataException.checked(opener);
   }
 }

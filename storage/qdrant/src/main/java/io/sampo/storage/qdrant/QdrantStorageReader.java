@@ -90,18 +90,10 @@ public final class QdrantStorageReader implements AutoCloseable {
    *
    * @param source a snapshot, or the folder of a storage, a collection or a shard, or a tar archive
    *     of such a folder; archives may be compressed with gzip
+   * @param required the names or aliases of the wanted collections, or empty for all. Others are
+   *     left out if they are unreadable.
    * @param scratch a folder for temporary files, which is created here and deleted on close
    * @param memory charged for the heap in use, which does not depend on the size of the segments
-   */
-  public static QdrantStorageReader open(
-      Path source, Path scratch, QdrantJson json, Reservation memory) throws BadSnapshotException {
-    return open(source, List.of(), scratch, json, memory);
-  }
-
-  /**
-   * Opens a source for some of its collections. Others are left out if they are unreadable.
-   *
-   * @param required names or aliases; empty for all
    */
   public static QdrantStorageReader open(
       Path source, List<String> required, Path scratch, QdrantJson json, Reservation memory)

@@ -51,7 +51,7 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
     LocalDisk.INSTANCE.delete(scratch); // left by a crash
     var memory = budget.open(MemoryBudget.Use.REQUEST);
     try {
-      var data = QdrantStorageReader.open(archive, scratch, json, memory);
+      var data = QdrantStorageReader.open(archive, List.of(), scratch, json, memory);
       data.warnings().forEach(LOG::warn);
       return new QdrantSnapshot(data, json, memory);
     } catch (BadSnapshotException | RuntimeException e) {

@@ -19,37 +19,22 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Decodes one WAL entry into its effects on points. */
-public final class WalDecoder {
+/**
+ * Decodes one WAL entry into its effects on points.
+ *
+ * @param formats the collection's vectors by name, as they are at the end of the WAL
+ * @param deletedAt the result of {@link #vectorDeletions}
+ * @param filters compiles a filter
+ */
+public record WalDecoder(
+    WalEntry entry,
+    Map<String, VectorStorageFormat> formats,
+    Map<String, Long> deletedAt,
+    Function<ParsedJsonValue, Predicate<Point>> filters) {
   /** The type of the WAL entry that drops a named vector from all points. */
   public static final String DELETE_VECTOR_NAME = "delete_vector_name";
 
   private static final WalOperation.Edit DELETE = (_, _) -> Optional.empty();
-
-  private final WalEntry entry;
-  private final CborItem body;
-  private final Map<String, VectorStorageFormat> formats;
-  private final Map<String, Long> deletedAt;
-  private final Function<ParsedJsonValue, Predicate<Point>> filters;
-
-  /**
-   * Creates a decoder.
-   *
-   * @param formats the collection's vectors by name, as they are at the end of the WAL
-   * @param deletedAt the result of {@link #vectorDeletions}
-   * @param filters compiles a filter
-   */
-  public WalDecoder(
-      WalEntry entry,
-      Map<String, VectorStorageFormat> formats,
-      Map<String, Long> deletedAt,
-      Function<ParsedJsonValue, Predicate<Point>> filters) {
-    this.entry = entry;
-    this.body = entry.body();
-    this.formats = formats;
-    this.deletedAt = deletedAt;
-    this.filters = filters;
-  }
 
   /** Returns the index of the last entry that deletes each vector name. */
   public static Map<String, Long> vectorDeletions(List<WalEntry> entries) {
@@ -64,6 +49,7 @@ public final class WalDecoder {
 
   /** Returns the operations in order; none if the entry changes no point or failed in Qdrant. */
   public List<WalOperation> decode() {
+    var body = entry.body();
     return switch (entry.type()) {
       case "upsert_points" -> upsert(WalPointDecoder.listOrBatch(body), _ -> true);
       case "upsert_points_raw" -> upsert(rawPoints(body), _ -> true);
@@ -112,8 +98,8 @@ public final class WalDecoder {
   }
 
   private Predicate<Optional<Point>> upsertCondition() {
-    var matches = matching(body.get("condition"));
-    var mode = body.get("update_mode").tree();
+    var matches = matching(entry.body().get("condition"));
+    var mode = entry.body().get("update_mode").tree();
     return switch (mode.textOr("upsert")) {
       case "upsert" -> matches.or(Optional::isEmpty);
       case "insert_only" -> Optional::isEmpty;
@@ -127,8 +113,8 @@ public final class WalDecoder {
    * then upserts {@code points}.
    */
   private List<WalOperation> sync(List<Point> points) {
-    var from = body.get("from_id").retainedTree();
-    var to = body.get("to_id").retainedTree();
+    var from = entry.body().get("from_id").retainedTree();
+    var to = entry.body().get("to_id").retainedTree();
     Predicate<PointId> inRange =
         id ->
             (from.isNull() || id.compareTo(from.pointId()) >= 0)
@@ -140,8 +126,8 @@ public final class WalDecoder {
   }
 
   private List<WalOperation> updateVectors() {
-    var points = WalPointDecoder.list(body.get("points"));
-    var filter = body.get("update_filter");
+    var points = WalPointDecoder.list(entry.body().get("points"));
+    var filter = entry.body().get("update_filter");
     return write(
         points,
         filter.isNull() ? Optional::isPresent : matching(filter),
@@ -189,8 +175,8 @@ public final class WalDecoder {
   }
 
   private WalOperation.Edit setPayload() {
-    var changes = body.get("payload");
-    var key = body.get("key").retainedTree();
+    var changes = entry.body().get("payload");
+    var key = entry.body().get("key").retainedTree();
     var path = key.isNull() ? null : key.jsonPath();
     if (path != null) {
       PayloadEditor.checkDepth(WalPointDecoder.payload(changes.tree()), path);
@@ -211,8 +197,8 @@ public final class WalDecoder {
   }
 
   private List<WalOperation> byIdsOrFilter(WalOperation.Edit edit) {
-    var ids = body.get("points");
-    return ids.isNull() ? byFilter(body.get("filter"), edit) : byIds(ids, edit);
+    var ids = entry.body().get("points");
+    return ids.isNull() ? byFilter(entry.body().get("filter"), edit) : byIds(ids, edit);
   }
 
   private List<WalOperation> byIds(CborItem list, WalOperation.Edit edit) {
@@ -232,9 +218,9 @@ public final class WalDecoder {
   }
 
   private List<CborItem> pair() {
-    var pair = body.elements();
+    var pair = entry.body().elements();
     if (pair.size() != 2) {
-      throw body.invalid();
+      throw entry.body().invalid();
     }
     return pair;
   }
