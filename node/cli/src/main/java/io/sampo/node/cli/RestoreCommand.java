@@ -5,12 +5,12 @@ import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.Aliases;
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.admin.RestoreProgressClient;
 import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
@@ -139,7 +139,7 @@ final class RestoreCommand extends AdminCommand {
   }
 
   private static CommandExitCode status(Session session) {
-    var restores = new RestoreProgressClient(session.client()).list();
+    var restores = List.of(session.client().get("/restores", RestoresApi.Status[].class));
     var table = new Table("COLLECTION", "SOURCE", "STAGE", "SHARDS", "COLLECTIONS", "ERROR");
     for (var restore : restores) {
       table.add(
