@@ -1,6 +1,5 @@
 package io.sampo.node.cli.admin;
 
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.api.standby.StandbyStatus.Copy;
 import io.sampo.cluster.api.standby.StandbyStatus.Difference;
 import java.util.ArrayList;
@@ -29,17 +28,10 @@ public record StandbyReport(
 
   /** Reads the report; empty for a primary. */
   public static Optional<StandbyReport> read(RestClient client) {
-    var status = client.get("/standby", StandbyStatus.class);
-    return status.remote() == null
-        ? Optional.empty()
-        : Optional.of(
-            new StandbyReport(
-                status.remote(),
-                status.switching(),
-                status.error(),
-                status.collections(),
-                Objects.requireNonNullElse(status.differences(), List.of()),
-                status.ownCollections()));
+    var status = client.get("/standby");
+    return status.hasNonNull("remote")
+        ? Optional.of(client.bind(status, StandbyReport.class))
+        : Optional.empty();
   }
 
   /** Polls until the remote has responded, and no collection is {@code pending}. */
