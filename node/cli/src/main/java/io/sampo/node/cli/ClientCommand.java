@@ -3,6 +3,7 @@ package io.sampo.node.cli;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.ConnectionOptions;
 import io.sampo.node.cli.session.CommandContext;
 import io.sampo.node.cli.session.Session;
@@ -18,6 +19,9 @@ import picocli.CommandLine.Spec;
 /** The base class of CLI commands that connect to a server. */
 @Command(sortOptions = false, abbreviateSynopsis = true)
 abstract class ClientCommand {
+  /** Maximum number of concurrent batches, chosen so that they fit into the default heap. */
+  private static final int MAX_PARALLEL = 16;
+
   @Option(names = "--json", order = 1, description = "Print the result as JSON.")
   private boolean json;
 
@@ -37,6 +41,14 @@ abstract class ClientCommand {
       if (isGiven(option)) {
         session.warn(option + " has no effect " + cause);
       }
+    }
+  }
+
+  /** Checks the value of {@code --parallel}. */
+  static void checkParallel(int parallel) {
+    if (parallel < 1 || parallel > MAX_PARALLEL) {
+      throw CommandFailure.usage(
+          "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
     }
   }
 

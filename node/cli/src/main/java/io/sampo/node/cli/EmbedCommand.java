@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "embed", description = "Add a vector, and fill it from the points' texts.")
 final class EmbedCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
-  private static final int MAX_PARALLEL = 16;
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection or its alias.")
   private String collection = "";
@@ -88,10 +87,7 @@ final class EmbedCommand extends ClientCommand {
   }
 
   private EmbedOptions options(Session session) {
-    if (parallel < 1 || parallel > MAX_PARALLEL) {
-      throw CommandFailure.usage(
-          "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
-    }
+    checkParallel(parallel);
     if (keys.isEmpty()) {
       throw CommandFailure.usage("--text names no key", "Run 'sampo embed --help'.");
     }

@@ -40,9 +40,6 @@ import picocli.CommandLine.Parameters;
 final class ImportCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
 
-  /** Maximum number of concurrent batches, chosen so that they fit into the default heap. */
-  private static final int MAX_PARALLEL = 16;
-
   @Parameters(
       index = "0",
       paramLabel = "SOURCE",
@@ -93,10 +90,7 @@ final class ImportCommand extends ClientCommand {
     if (passes < 1) {
       throw CommandFailure.usage("--passes must be at least 1", "--verify only compares.");
     }
-    if (parallel < 1 || parallel > MAX_PARALLEL) {
-      throw CommandFailure.usage(
-          "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
-    }
+    checkParallel(parallel);
     if (consistency != null && !consistency.matches("[1-9]\\d{0,8}|majority|quorum|all")) {
       throw CommandFailure.usage(
           "--consistency must be a positive number, majority, quorum or all", "The default is 1.");

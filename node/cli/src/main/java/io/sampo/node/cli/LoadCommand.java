@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "load", description = "Load CSV, JSON, Parquet or NumPy files into a collection.")
 final class LoadCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
-  private static final int MAX_PARALLEL = 16;
   private static final int MAX_LISTED_COLUMNS = 100;
   private static final int SAMPLE_WIDTH = 200;
 
@@ -100,10 +99,7 @@ final class LoadCommand extends ClientCommand {
 
   @Override
   CommandExitCode run(Session session) {
-    if (parallel < 1 || parallel > MAX_PARALLEL) {
-      throw CommandFailure.usage(
-          "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
-    }
+    checkParallel(parallel);
     if (files.stream().filter("-"::equals).count() > 1
         || files.stream().anyMatch(this::isRejectsFile)) {
       throw CommandFailure.usage(
