@@ -9,6 +9,7 @@ import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextHash;
+import io.sampo.node.cli.admin.TextSource;
 import io.sampo.node.cli.collection.BatchPool;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
@@ -78,7 +79,7 @@ public final class Backfill {
   }
 
   public EmbedReport run() {
-    new Preflight(target, options, collection).check(!setup.isResumed());
+    preflight(!setup.isResumed());
     if (options.keepHashes()
         && !setup.hasHashes()
         && target.tryCount(buildFilter("must", options.vector())).orElse(0) > 0) {
@@ -107,6 +108,55 @@ public final class Backfill {
       if (pass.isSettled() || number == MAX_PASSES) {
         return finish(pass, embedded, keepHashes);
       }
+    }
+  }
+
+  /**
+   * Checks that the server accepts the filter, and that strict mode allows the updates. It reads
+   * some points before the run changes anything, so that a wrong payload key or filter is reported
+   * first.
+   *
+   * @param needsTexts true to also read until each payload key has shown a text in some point
+   */
+  private void preflight(boolean needsTexts) {
+    // An update has conditions on each key's value and number of values, and one on the vector.
+    int conditions = 2 * options.source().keys().size() + 1;
+    var limits = limits();
+    if (limits.conditions() < conditions) {
+      throw CommandFailure.usage(
+          "Strict mode allows too few conditions to check that a text is unchanged",
+          "Raise filter_max_conditions to at least " + conditions + ".");
+    }
+    var request = new HashMap<String, Object>(Map.of("with_payload", options.paths()));
+    options.filter().ifPresent(filter -> request.put("filter", filter));
+    var unseen = new ArrayList<>(options.source().keys());
+    boolean hasPoints = false;
+    var pager = new PointPager(target, request, limits.pages());
+    for (var shardKey : collection.partitions()) {
+      pager.seek(shardKey, null);
+      while (pager.hasNext()) {
+        for (var point : next(pager)) {
+          hasPoints = true;
+          unseen.removeIf(key -> point.usableText(new TextSource(List.of(key))).isPresent());
+        }
+        if (unseen.isEmpty() || !needsTexts) {
+          return;
+        }
+      }
+    }
+    if (hasPoints) {
+      throw CommandFailure.usage(
+          "No point of '%s' has a text at %s".formatted(collection.name(), new TextSource(unseen)),
+          "Name keys that hold a string or a list of strings, such as --text title,page.body.");
+    }
+  }
+
+  private static List<StoredPoint> next(PointPager pager) {
+    try {
+      return pager.next();
+    } catch (AdminException e) {
+      e.throwUnless(AdminException.Kind.REJECTED);
+      throw CommandFailure.usage(e.getMessage(), "Check --text and --filter.");
     }
   }
 
