@@ -117,7 +117,7 @@ public final class Exporter {
   private void write(JsonNode key, List<StoredPoint> page, PointSink sink) throws IOException {
     Object shardKey = key.isNull() ? null : key.isTextual() ? key.asText() : key.bigIntegerValue();
     for (var point : page) {
-      sink.write(point.id(), shardKey, point.vectors(), point.payload());
+      sink.write(point, shardKey);
     }
     written += page.size();
     if (written < expected && written >= MAX_PAGE_POINTS) {

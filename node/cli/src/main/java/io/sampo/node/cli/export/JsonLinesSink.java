@@ -2,6 +2,7 @@ package io.sampo.node.cli.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.load.ExportHeader;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.Input;
@@ -29,16 +30,14 @@ final class JsonLinesSink implements PointSink {
   }
 
   @Override
-  public void write(
-      Object id, @Nullable Object shardKey, Map<String, @Nullable Object> vectors, Object payload)
-      throws IOException {
+  public void write(StoredPoint point, @Nullable Object shardKey) throws IOException {
     var line = new LinkedHashMap<String, @Nullable Object>();
-    line.put("id", id);
+    line.put("id", point.id());
     if (shardKey != null) {
       line.put("shard_key", shardKey);
     }
-    line.put("vector", unnamed ? vectors.get("") : vectors);
-    line.put("payload", payload);
+    line.put("vector", unnamed ? point.vectors().get("") : point.vectors());
+    line.put("payload", point.payload());
     write(line);
   }
 

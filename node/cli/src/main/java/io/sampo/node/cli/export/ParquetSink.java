@@ -14,6 +14,7 @@ import dev.hardwood.writer.RowWriter;
 import dev.hardwood.writer.StructBuilder;
 import dev.hardwood.writer.WriterConfig;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.load.ExportHeader;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.ColumnShape;
@@ -130,31 +131,29 @@ final class ParquetSink implements PointSink {
   }
 
   @Override
-  public void write(
-      Object id, @Nullable Object shardKey, Map<String, @Nullable Object> vectors, Object payload)
-      throws IOException {
-    if (idType == KeyType.INTEGER && id instanceof String) {
+  public void write(StoredPoint point, @Nullable Object shardKey) throws IOException {
+    if (idType == KeyType.INTEGER && point.id() instanceof String) {
       throw new IOException(
           "the collection got its first UUID during the export; run the command again");
     }
     var parsed = new LinkedHashMap<String, RowVector>();
     for (var column : columns.entrySet()) {
-      var vector = vectors.get(column.getValue());
+      var vector = point.vectors().get(column.getValue());
       try {
         if (vector != null) {
           parsed.put(column.getKey(), RowVector.of(vector));
         }
       } catch (BadValueException e) {
-        throw new IOException("point " + id + ": " + e.getMessage(), e);
+        throw new IOException("point " + point.id() + ": " + e.getMessage(), e);
       }
     }
     rows.writeRow(row -> {
-      setKey(row, "id", idType, id);
+      setKey(row, "id", idType, point.id());
       if (shardKey != null) {
         setKey(row, "shard_key", keyType, shardKey);
       }
       parsed.forEach((column, vector) -> setVector(row, column, vector));
-      setKey(row, "payload", KeyType.JSON, payload);
+      setKey(row, "payload", KeyType.JSON, point.payload());
     });
   }
 
