@@ -17,8 +17,13 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.Optional;
 
-/** Requests pages of a collection's changes, and writes each change as a line of JSON. */
-public final class ChangeReader {
+/**
+ * Requests pages of a collection's changes, and writes each change as a line of JSON.
+ *
+ * @param options the members that all its requests have
+ */
+public record ChangeReader(
+    RestClient client, Poller poller, String collection, ObjectNode options) {
   private static final int MAX_RESPONSE_BYTES = 128 << 20;
 
   /** The longest wait that a request asks for, which common proxies tolerate. */
@@ -37,21 +42,8 @@ public final class ChangeReader {
           .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
           .build();
 
-  private final RestClient client;
-  private final Poller poller;
-  private final String path;
-  private final ObjectNode options;
-
   /** Where a page has ended. */
   public record Position(String cursor, boolean more) {}
-
-  /** Creates a reader; {@code options} are the members that all its requests have. */
-  public ChangeReader(RestClient client, Poller poller, String collection, ObjectNode options) {
-    this.client = client;
-    this.poller = poller;
-    this.path = RestClient.collectionPath(collection) + "/changes";
-    this.options = options;
-  }
 
   /** Writes and flushes the page after the cursor. With {@code waits}, the server waits for one. */
   public Position read(Optional<String> cursor, boolean waits, Writer out) {
@@ -60,6 +52,7 @@ public final class ChangeReader {
     request.put(
         "timeout",
         waits ? Math.clamp(client.requestTimeout().toSeconds() / 2, 1, MAX_WAIT_SECONDS) : 0);
+    var path = RestClient.collectionPath(collection) + "/changes";
     var body = request.toString().getBytes(UTF_8);
     var response = poller.retry(() -> client.exchange("POST", path, body, MAX_RESPONSE_BYTES));
     try (var in = JSON.createParser(response);

@@ -71,13 +71,11 @@ public final class CollectionConfigRequestBuilder {
   }
 
   /** Describes the settings of the source that the user must decide on, since none is copied. */
-  public static List<String> uncopiedSettings(
-      CollectionDefinition wanted, CollectionDefinition target) {
+  public static List<String> uncopiedSettings(CollectionDefinition wanted, JsonNode targetConfig) {
     var metadata = wanted.config().path("metadata");
     return CollectionSetting.all().stream()
         .map(CollectionSetting::key)
-        .filter(
-            key -> metadata.hasNonNull(key) && !target.config().path("metadata").hasNonNull(key))
+        .filter(key -> metadata.hasNonNull(key) && !targetConfig.path("metadata").hasNonNull(key))
         .map(key ->
             "the setting '%s' (%s) is not copied; set it on the target"
                 .formatted(key, metadata.get(key)))

@@ -100,7 +100,7 @@ record CollectionImporter(
     var actual = target.describe(name);
     CollectionSchemaUpdateRequest.between(wanted, actual)
         .forEach(change -> differences.add(change.description()));
-    differences.addAll(CollectionConfigRequestBuilder.uncopiedSettings(wanted, actual));
+    differences.addAll(CollectionConfigRequestBuilder.uncopiedSettings(wanted, actual.config()));
     var present = aliasesOnTarget();
     var aliases = wantedAliases(present);
     without(aliases, present).forEach(alias -> differences.add("alias '" + alias + "' is missing"));

@@ -28,13 +28,20 @@ import java.util.function.Consumer;
  * folder or orphaned shards. It never modifies the files.
  */
 public final class FileImportSource extends ImportSource implements AutoCloseable {
+  /**
+   * The content of a snapshot or storage folder.
+   *
+   * @param aliases empty if the files do not record aliases
+   */
+  record Content(List<FileBackedCollection> collections, Optional<Map<String, String>> aliases) {}
+
   private final Path path;
   private final Map<String, FileBackedCollection> collections = new TreeMap<>();
   private final Map<String, CollectionDefinition> definitions = new HashMap<>();
   private final Optional<Map<String, String>> aliases;
   private final Deque<Runnable> cleanup;
 
-  private FileImportSource(Path path, SourceCollectionsAndAliases data, Deque<Runnable> cleanup) {
+  private FileImportSource(Path path, Content data, Deque<Runnable> cleanup) {
     this.path = path;
     this.aliases = data.aliases();
     this.cleanup = cleanup;
@@ -107,12 +114,8 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
 
   @Override
   CollectionDefinition describe(String collection) {
-    var definition = definitions.get(collection);
-    if (definition == null) {
-      definition = Objects.requireNonNull(collections.get(collection)).scan();
-      definitions.put(collection, definition);
-    }
-    return definition;
+    return definitions.computeIfAbsent(
+        collection, name -> Objects.requireNonNull(collections.get(name)).scan());
   }
 
   @Override

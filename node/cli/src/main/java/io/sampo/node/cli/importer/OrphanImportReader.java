@@ -64,7 +64,7 @@ final class OrphanImportReader {
   }
 
   /** Opens copies of the shards; {@code onClose} receives the actions that close them. */
-  static SourceCollectionsAndAliases open(
+  static FileImportSource.Content open(
       Path folder, Path scratch, Consumer<String> onWarning, Consumer<Runnable> onClose)
       throws IOException {
     Files.createDirectories(scratch);
@@ -102,7 +102,7 @@ final class OrphanImportReader {
             keys,
             SampoSnapshotImportReader.open(copies, config, onClose),
             true);
-    return new SourceCollectionsAndAliases(List.of(collection), Optional.empty());
+    return new FileImportSource.Content(List.of(collection), Optional.empty());
   }
 
   /** Writes a shard's intact points and its unflushed operations to another folder. */

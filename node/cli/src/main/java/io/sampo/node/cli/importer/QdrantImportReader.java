@@ -35,7 +35,7 @@ final class QdrantImportReader {
    * Opens a Qdrant snapshot or storage folder. Cleanup actions are passed to {@code onClose}, and
    * the caller must run them in reverse order.
    */
-  static SourceCollectionsAndAliases open(
+  static FileImportSource.Content open(
       Path path,
       List<String> requested,
       Path scratch,
@@ -68,7 +68,7 @@ final class QdrantImportReader {
               data.kind() == QdrantStorageReader.Kind.SHARD
                   || !collection.missingShards().isEmpty()));
     }
-    return new SourceCollectionsAndAliases(
+    return new FileImportSource.Content(
         collections,
         Optional.of(data.aliases()).filter(_ -> data.kind() == QdrantStorageReader.Kind.NODE));
   }

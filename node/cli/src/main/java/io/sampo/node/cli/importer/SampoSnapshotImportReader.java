@@ -43,11 +43,11 @@ final class SampoSnapshotImportReader {
   private SampoSnapshotImportReader() {}
 
   /** Extracts a snapshot; {@code onClose} receives the actions that close its shards. */
-  static SourceCollectionsAndAliases open(Path path, Path scratch, Consumer<Runnable> onClose)
+  static FileImportSource.Content open(Path path, Path scratch, Consumer<Runnable> onClose)
       throws BadSnapshotException, IOException {
     try (var archive = UnpackedSnapshot.open(path)) {
       var snapshot = ExtractedSnapshot.extract(archive, scratch);
-      return new SourceCollectionsAndAliases(
+      return new FileImportSource.Content(
           snapshot.collections().stream().map(entry -> open(entry, onClose)).toList(),
           snapshot.aliases());
     }

@@ -1,11 +1,9 @@
 package io.sampo.node.cli.load;
 
-import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.importer.CollectionConfigRequestBuilder;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.PandasIndex;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -56,9 +54,8 @@ record PlanWarnings(LoadPlan plan, LoadOptions options, Consumer<String> warning
           .ifPresent(advice -> warnings.accept("the rows are numbered from 0, but " + advice));
     }
     if (plan.present().isEmpty()) {
-      var bare =
-          new CollectionDefinition("", LoadPlanner.emptyConfig(), Map.of(), Map.of(), 0, 0, true);
-      CollectionConfigRequestBuilder.uncopiedSettings(plan.collection(), bare).forEach(warnings);
+      var none = LoadPlanner.emptyConfig();
+      CollectionConfigRequestBuilder.uncopiedSettings(plan.collection(), none).forEach(warnings);
     }
   }
 
