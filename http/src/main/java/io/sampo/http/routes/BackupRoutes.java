@@ -3,9 +3,6 @@ package io.sampo.http.routes;
 import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.awaited;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
@@ -45,12 +42,12 @@ public record BackupRoutes(SnapshotsApi api) {
             call -> bool(api.backups().schedules().delete(call.variable("schedule_name")))),
         Route.get(READ_ALL, "/restores", _ -> result(api.restores().list())),
         Route.get(
-            INSPECT, RESTORE, call -> result(api.restores().get(collection(call), call.rights()))),
+            INSPECT, RESTORE, call -> result(api.restores().get(call.collection(), call.rights()))),
         Route.withoutBody(
             MANAGE,
             "DELETE",
             RESTORE,
-            call -> bool(api.restores().abort(collection(call), timeout(call)))),
+            call -> bool(api.restores().abort(call.collection(), call.timeout()))),
         Route.get(READ_ALL, "/archives", _ -> withWarnings(api.archives()::list)),
         Route.get(READ_ALL, "/archives/status", _ -> later(api.archives().status())),
         Route.withoutBody(
@@ -64,7 +61,7 @@ public record BackupRoutes(SnapshotsApi api) {
   /** An empty body means all collections. */
   private CompletionStage<RestResponse> create(RestCall call) {
     var wanted =
-        call.body().length == 0 ? List.<String>of() : body(call, BackupRequestReader::collections);
+        call.body().length == 0 ? List.<String>of() : call.body(BackupRequestReader::collections);
     return awaited(call, () -> later(api.backups().create(wanted)));
   }
 
@@ -72,7 +69,7 @@ public record BackupRoutes(SnapshotsApi api) {
     var wanted =
         call.body().length == 0
             ? new RestoreRequest(List.of(), null)
-            : body(call, BackupRequestReader::restore);
+            : call.body(BackupRequestReader::restore);
     return awaited(
         call,
         () ->
@@ -81,12 +78,12 @@ public record BackupRoutes(SnapshotsApi api) {
   }
 
   private CompletionStage<RestResponse> putSchedule(RestCall call) {
-    var schedule = body(call, BackupRequestReader::schedule);
+    var schedule = call.body(BackupRequestReader::schedule);
     return bool(api.backups().schedules().put(call.variable("schedule_name"), schedule));
   }
 
   private CompletionStage<RestResponse> restoreMoment(RestCall call) {
-    var wanted = body(call, BackupRequestReader::moment);
+    var wanted = call.body(BackupRequestReader::moment);
     return awaited(
         call,
         () ->

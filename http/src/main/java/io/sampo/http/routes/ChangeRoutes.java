@@ -1,9 +1,5 @@
 package io.sampo.http.routes;
 
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.timeout;
-
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.http.json.request.ChangesRequestReader;
@@ -29,10 +25,10 @@ public final class ChangeRoutes {
   }
 
   private static CompletionStage<RestResponse> read(ChangesApi changes, RestCall call) {
-    var collection = collection(call);
-    var given = Objects.requireNonNullElse(timeout(call), Duration.ZERO);
+    var collection = call.collection();
+    var given = Objects.requireNonNullElse(call.timeout(), Duration.ZERO);
     var timeout = given.compareTo(MAX_TIMEOUT) < 0 ? given : MAX_TIMEOUT;
-    var request = body(call, (json, at) -> ChangesRequestReader.read(json, at, timeout));
+    var request = call.body((json, at) -> ChangesRequestReader.read(json, at, timeout));
     return changes
         .read(collection, request, call.context())
         .thenApply(page -> {

@@ -4,9 +4,6 @@ import static io.sampo.cluster.api.access.RequiredAccess.ANY;
 import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.notImplemented;
@@ -55,11 +52,11 @@ public record ClusterRoutes(ClusterApi cluster) {
         Route.get(
             INSPECT,
             "/collections/{collection_name}/cluster",
-            call -> later(cluster.collection(collection(call)), ClusterStatusWriter::collection)),
+            call -> later(cluster.collection(call.collection()), ClusterStatusWriter::collection)),
         Route.get(
             INSPECT,
             "/collections/{collection_name}/digest",
-            call -> later(cluster.digests(collection(call)).thenApply(ShardDigests::of))));
+            call -> later(cluster.digests(call.collection()).thenApply(ShardDigests::of))));
   }
 
   private CompletionStage<RestResponse> status(RestCall call) {
@@ -68,9 +65,9 @@ public record ClusterRoutes(ClusterApi cluster) {
   }
 
   private CompletionStage<RestResponse> removePeer(RestCall call) {
-    boolean force = RequestParamParser.bool(call, "force");
-    boolean drain = RequestParamParser.bool(call, "drain");
-    var timeout = timeout(call);
+    boolean force = call.bool("force");
+    boolean drain = call.bool("drain");
+    var timeout = call.timeout();
     if (force && drain) {
       throw RejectedException.badRequest(
           "`force` removes a peer with its replicas, `drain` moves them away first: choose"
@@ -84,14 +81,14 @@ public record ClusterRoutes(ClusterApi cluster) {
 
   private static CompletionStage<RestResponse> peer(
       RestCall call, Function<PeerId, CompletionStage<Boolean>> change) {
-    var peer = RequestParamParser.peer(call);
+    var peer = call.peer();
     return peer.isEmpty()
         ? text(404, "can not parse " + quoted(call.variable("peer_id")) + " to a u64")
         : bool(change.apply(peer.get()));
   }
 
   private CompletionStage<RestResponse> balance(RestCall call) {
-    return bool(cluster.balance(body(call, ClusterOperationReader::balanceMode).orElse(null)));
+    return bool(cluster.balance(call.body(ClusterOperationReader::balanceMode).orElse(null)));
   }
 
   private static String quoted(String text) {
@@ -122,14 +119,15 @@ public record ClusterRoutes(ClusterApi cluster) {
   }
 
   private CompletionStage<RestResponse> change(RestCall call, Optional<String> json) {
-    boolean await = RequestParamParser.bool(call, "wait");
-    return bool(cluster.putMetadata(call.variable("key"), json.orElse(null), await, timeout(call)));
+    boolean await = call.bool("wait");
+    return bool(
+        cluster.putMetadata(call.variable("key"), json.orElse(null), await, call.timeout()));
   }
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
-    int level = RequestParamParser.detailsLevel(call);
+    int level = call.detailsLevel();
     return later(
-        cluster.telemetry(level, timeout(call)),
+        cluster.telemetry(level, call.timeout()),
         (response, out) -> ClusterStatusWriter.telemetry(response, level, call.rights(), out));
   }
 }

@@ -5,9 +5,6 @@ import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.result;
@@ -38,7 +35,7 @@ public record CollectionRoutes(CollectionsApi collections) {
         Route.get(
             READ_SCOPED,
             ONE + "/exists",
-            call -> result(Map.of("exists", collections.exists(collection(call))))),
+            call -> result(Map.of("exists", collections.exists(call.collection())))),
         Route.get(READ, ONE + "/optimizations", this::optimizations),
         Route.withBody(MANAGE, "PUT", ONE, this::create),
         Route.withBody(MANAGE, "PATCH", ONE, this::update),
@@ -48,7 +45,7 @@ public record CollectionRoutes(CollectionsApi collections) {
         Route.get(
             READ_SCOPED,
             ONE + "/aliases",
-            call -> visible(call, collections.aliases(collection(call)))),
+            call -> visible(call, collections.aliases(call.collection()))),
         Route.withBody(CHANGE_COLLECTION, "PUT", ONE + "/index", this::createIndex),
         Route.withBody(CHANGE_COLLECTION, "DELETE", ONE + "/index/{field_name}", this::deleteIndex),
         Route.withBody(
@@ -63,7 +60,7 @@ public record CollectionRoutes(CollectionsApi collections) {
   }
 
   private CompletionStage<RestResponse> info(RestCall call) {
-    var name = collection(call);
+    var name = call.collection();
     var keys = call.rights().shardKeys(name);
     return later(
         keys.isPresent() ? collections.info(name, keys.get()) : collections.info(name),
@@ -71,8 +68,8 @@ public record CollectionRoutes(CollectionsApi collections) {
   }
 
   private CompletionStage<RestResponse> optimizations(RestCall call) {
-    var name = collection(call);
-    var most = RequestParamParser.number(call, "completed_limit", COMPLETED);
+    var name = call.collection();
+    var most = call.number("completed_limit", COMPLETED);
     var parts = OptimizerStatusJsonWriter.Part.parse(call.query().get("with"));
     return later(
         collections.optimizations(name),
@@ -80,28 +77,28 @@ public record CollectionRoutes(CollectionsApi collections) {
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
-    var name = RequestParamParser.newCollection(call);
-    var timeout = timeout(call);
-    var settings = body(call, CollectionRequestReader::create);
+    var name = call.newCollection();
+    var timeout = call.timeout();
+    var settings = call.body(CollectionRequestReader::create);
     return bool(collections.create(name, settings, timeout));
   }
 
   private CompletionStage<RestResponse> update(RestCall call) {
-    var name = collection(call);
-    var timeout = timeout(call);
-    var diff = body(call, CollectionRequestReader::diff);
+    var name = call.collection();
+    var timeout = call.timeout();
+    var diff = call.body(CollectionRequestReader::diff);
     return bool(collections.update(name, diff, timeout));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {
-    var name = collection(call);
-    RequestBodyParser.none(call);
-    return bool(collections.delete(name, timeout(call)));
+    var name = call.collection();
+    call.ignoreBody();
+    return bool(collections.delete(name, call.timeout()));
   }
 
   private CompletionStage<RestResponse> changeAliases(RestCall call) {
-    var timeout = timeout(call);
-    var actions = body(call, CollectionRequestReader::aliasActions);
+    var timeout = call.timeout();
+    var actions = call.body(CollectionRequestReader::aliasActions);
     return bool(collections.changeAliases(actions, timeout));
   }
 
@@ -110,9 +107,9 @@ public record CollectionRoutes(CollectionsApi collections) {
   }
 
   private CompletionStage<RestResponse> createIndex(RestCall call) {
-    var name = collection(call);
-    var options = RequestParamParser.writeOptions(call);
-    var index = body(call, FieldSchemaReader::read);
+    var name = call.collection();
+    var options = call.writeOptions();
+    var index = call.body(FieldSchemaReader::read);
     var schema = index.schema();
     if (schema == null) {
       throw RejectedException.badRequest(
@@ -124,27 +121,27 @@ public record CollectionRoutes(CollectionsApi collections) {
   }
 
   private CompletionStage<RestResponse> deleteIndex(RestCall call) {
-    var name = collection(call);
-    var field = RequestParamParser.field(call);
-    var options = RequestParamParser.writeOptions(call);
-    RequestBodyParser.none(call);
+    var name = call.collection();
+    var field = call.field();
+    var options = call.writeOptions();
+    call.ignoreBody();
     return later(collections.deleteFieldIndex(name, field, options), PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> createVector(RestCall call) {
-    var name = collection(call);
-    var vector = RequestParamParser.vectorName(call);
-    var options = RequestParamParser.writeOptions(call);
-    var settings = body(call, CollectionRequestReader::newVector);
+    var name = call.collection();
+    var vector = call.vectorName();
+    var options = call.writeOptions();
+    var settings = call.body(CollectionRequestReader::newVector);
     return later(
         collections.createVectorName(name, vector, settings, options), PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteVector(RestCall call) {
-    var name = collection(call);
-    var vector = RequestParamParser.vectorName(call);
-    var options = RequestParamParser.writeOptions(call);
-    RequestBodyParser.none(call);
+    var name = call.collection();
+    var vector = call.vectorName();
+    var options = call.writeOptions();
+    call.ignoreBody();
     return later(collections.deleteVectorName(name, vector, options), PointJsonWriter::result);
   }
 }

@@ -35,7 +35,7 @@ public record DashboardApiRoutes(ClusterOverviewApi api, boolean authRequired) {
   }
 
   private CompletionStage<RestResponse> events(RestCall call) {
-    long limit = RequestParamParser.number(call, "limit", DEFAULT_EVENTS);
+    long limit = call.number("limit", DEFAULT_EVENTS);
     var events =
         api.events().stream()
             .filter(

@@ -2,7 +2,6 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.result;
 
@@ -25,7 +24,7 @@ public final class DeletionRoutes {
             MANAGE,
             "DELETE",
             "/deleted/{deletion_id}",
-            call -> bool(deletions.purge(RequestParamParser.deletion(call), timeout(call)))));
+            call -> bool(deletions.purge(call.deletion(), call.timeout()))));
   }
 
   private static CompletionStage<RestResponse> restore(DeletionsApi deletions, RestCall call) {
@@ -33,8 +32,8 @@ public final class DeletionRoutes {
     if (copy != null) {
       var violations = new ValidationErrors();
       violations.newCollectionName("as", copy);
-      RequestParamParser.reject(Part.QUERY, violations);
+      RestCall.reject(Part.QUERY, violations);
     }
-    return bool(deletions.restore(RequestParamParser.deletion(call), copy, timeout(call)));
+    return bool(deletions.restore(call.deletion(), copy, call.timeout()));
   }
 }

@@ -3,9 +3,6 @@ package io.sampo.http.routes;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.notImplemented;
 import static io.sampo.http.routes.RestResponseFactory.now;
@@ -38,11 +35,11 @@ public record DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRe
         Route.get(
             READ,
             "/collections/{collection_name}/memory",
-            call -> later(diagnostics.memory(collection(call)), MemoryReportWriter::write)),
+            call -> later(diagnostics.memory(call.collection()), MemoryReportWriter::write)),
         Route.get(
             READ,
             "/collections/{collection_name}/recall",
-            call -> result(Map.of("searches", diagnostics.recall(collection(call))))),
+            call -> result(Map.of("searches", diagnostics.recall(call.collection())))),
         Route.get(READ_ALL, "/logger", _ -> logger()),
         Route.withBody(MANAGE, "POST", "/logger", this::updateLogger),
         Route.get(MANAGE, "/profiler/slow_requests", this::slowRequests),
@@ -58,12 +55,12 @@ public record DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRe
   }
 
   private CompletionStage<RestResponse> updateLogger(RestCall call) {
-    diagnostics.logging().update(body(call, DiagnosticsRequestReader::loggerChange));
+    diagnostics.logging().update(call.body(DiagnosticsRequestReader::loggerChange));
     return now(out -> out.writeBoolean(true));
   }
 
   private CompletionStage<RestResponse> slowRequests(RestCall call) {
-    long limit = RequestParamParser.number(call, "limit", DEFAULT_SLOW_REQUESTS);
+    long limit = call.number("limit", DEFAULT_SLOW_REQUESTS);
     var entries = slowRequests.slowest(call.query().getOrDefault("request", ""), limit);
     return now(out -> DiagnosticsResponseWriter.slowRequests(entries, out));
   }
@@ -74,8 +71,8 @@ public record DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRe
   }
 
   private CompletionStage<RestResponse> auditEntries(RestCall call) {
-    var timeout = Objects.requireNonNullElse(timeout(call), DEFAULT_AUDIT_TIMEOUT);
-    var query = body(call, DiagnosticsRequestReader::auditQuery);
+    var timeout = Objects.requireNonNullElse(call.timeout(), DEFAULT_AUDIT_TIMEOUT);
+    var query = call.body(DiagnosticsRequestReader::auditQuery);
     return diagnostics
         .auditEntries(query, timeout)
         .thenApply(found ->

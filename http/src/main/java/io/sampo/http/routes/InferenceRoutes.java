@@ -1,6 +1,5 @@
 package io.sampo.http.routes;
 
-import static io.sampo.http.routes.RequestBodyParser.body;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.result;
 
@@ -26,7 +25,7 @@ public record InferenceRoutes(InferenceApi api) {
   }
 
   private CompletionStage<RestResponse> describe(RestCall call) {
-    var probe = body(call, (json, _) -> readProbe(json));
+    var probe = call.body((json, _) -> readProbe(json));
     return later(api.embed(probe, call.context().inference()).thenApply(ModelShape::of));
   }
 

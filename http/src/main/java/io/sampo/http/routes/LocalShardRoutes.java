@@ -1,9 +1,5 @@
 package io.sampo.http.routes;
 
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.shard;
-
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
@@ -43,15 +39,12 @@ public final class LocalShardRoutes {
         "POST",
         POINTS + path,
         call -> {
-          var collection = collection(call);
-          var shard = shard(call);
-          var options = RequestParamParser.readOptions(call);
+          var collection = call.collection();
+          var shard = call.shard();
+          var options = call.readOptions();
           var body =
-              body(
-                  call,
-                  (json, at) ->
-                      new Body<>(
-                          parser.read(json, at), PointReadRequestReader.hashRingFilter(json)));
+              call.body((json, at) ->
+                  new Body<>(parser.read(json, at), PointReadRequestReader.hashRingFilter(json)));
           var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner(), null));
           return PointRoutes.pages(
               points.readPages(collection, body.request(), local).thenApply(writer), local);

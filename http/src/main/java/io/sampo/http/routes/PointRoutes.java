@@ -2,8 +2,6 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_POINTS;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
 import static io.sampo.http.routes.RestResponseFactory.later;
 
 import io.sampo.cluster.api.points.LegacyQueryValidator;
@@ -93,18 +91,18 @@ public record PointRoutes(PointsApi points) {
         method,
         POINTS + path,
         call -> {
-          var collection = collection(call);
-          var options = RequestParamParser.updateOptions(call);
-          var request = RequestBodyParser.stream(call, form);
+          var collection = call.collection();
+          var options = call.updateOptions();
+          var request = call.streamBody(form);
           call.audit().add(request);
           return later(points.update(collection, request, options), PointJsonWriter::result);
         });
   }
 
   private CompletionStage<RestResponse> updateBatch(RestCall call) {
-    var collection = collection(call);
-    var options = RequestParamParser.updateOptions(call);
-    var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
+    var collection = call.collection();
+    var options = call.updateOptions();
+    var requests = call.streamBody(PointUpdateRequestReader::batch);
     requests.forEach(call.audit()::add);
     return later(points.updateBatch(collection, requests, options), PointJsonWriter::results);
   }
@@ -114,7 +112,7 @@ public record PointRoutes(PointsApi points) {
       Validating<PointRead<R>> form,
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
-        READ_SCOPED, "POST", path, call -> respond(call, () -> body(call, form), writer));
+        READ_SCOPED, "POST", path, call -> respond(call, () -> call.body(form), writer));
   }
 
   private <R> Route legacy(
@@ -127,7 +125,7 @@ public record PointRoutes(PointsApi points) {
         POINTS + path,
         call ->
             respond(
-                call, () -> LegacyQueryValidator.check(body(call, form), call.rights()), writer));
+                call, () -> LegacyQueryValidator.check(call.body(form), call.rights()), writer));
   }
 
   private Route legacyBatch(String path, Validating<QueryRequest> form) {
@@ -140,10 +138,8 @@ public record PointRoutes(PointsApi points) {
   private CompletionStage<RestResponse> retrieve(RestCall call) {
     return respond(
         call,
-        () -> body(call, PointReadRequestReader::retrieve),
-        RequestParamParser.bool(call, "hash_vectors")
-            ? PagedResultWriter::hashedRecords
-            : PagedResultWriter::records);
+        () -> call.body(PointReadRequestReader::retrieve),
+        call.bool("hash_vectors") ? PagedResultWriter::hashedRecords : PagedResultWriter::records);
   }
 
   /** Runs a read. An error in its path or query precedes one in its body. */
@@ -151,9 +147,8 @@ public record PointRoutes(PointsApi points) {
       RestCall call,
       Supplier<PointRead<R>> body,
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
-    var collection = collection(call);
-    var options =
-        RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
+    var collection = call.collection();
+    var options = call.readOptions().partial(call.missingShards());
     return pages(points.readPages(collection, body.get(), options).thenApply(writer), options);
   }
 
@@ -168,8 +163,8 @@ public record PointRoutes(PointsApi points) {
   }
 
   private CompletionStage<RestResponse> get(RestCall call) {
-    var collection = collection(call);
-    var options = RequestParamParser.readOptions(call);
+    var collection = call.collection();
+    var options = call.readOptions();
     var id = id(call.variable("id"));
     var request =
         new PointRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);

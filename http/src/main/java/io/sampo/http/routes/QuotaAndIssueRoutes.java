@@ -3,7 +3,6 @@ package io.sampo.http.routes;
 import static io.sampo.cluster.api.access.RequiredAccess.ANY;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestBodyParser.body;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.now;
@@ -51,8 +50,8 @@ public final class QuotaAndIssueRoutes {
 
   /** Updates the quotas and waits until this peer applies them, regardless of {@code wait}. */
   private static CompletionStage<RestResponse> change(UpkeepApi upkeep, RestCall call) {
-    RequestParamParser.bool(call, "wait");
-    var config = body(call, QuotaAndIssueJsonCodec::quotas);
+    call.bool("wait");
+    var config = call.body(QuotaAndIssueJsonCodec::quotas);
     return bool(upkeep.setQuotas(config));
   }
 }

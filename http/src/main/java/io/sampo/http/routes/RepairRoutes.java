@@ -2,10 +2,6 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.shard;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 
@@ -24,22 +20,22 @@ public record RepairRoutes(ReplicaPromotionApi promotions, SalvageApi salvages) 
         Route.get(
             INSPECT,
             SHARD + "/replicas",
-            call -> later(promotions.replicas(collection(call), shard(call)))),
+            call -> later(promotions.replicas(call.collection(), call.shard()))),
         Route.withBody(MANAGE, "POST", SHARD + "/replicas/promote", this::promote),
         Route.withBody(MANAGE, "POST", SHARD + "/salvage", this::salvage));
   }
 
   private CompletionStage<RestResponse> promote(RestCall call) {
-    var name = collection(call);
-    var shard = shard(call);
-    var timeout = timeout(call);
+    var name = call.collection();
+    var shard = call.shard();
+    var timeout = call.timeout();
     return bool(
-        promotions.promote(name, shard, body(call, ClusterOperationReader::promoted), timeout));
+        promotions.promote(name, shard, call.body(ClusterOperationReader::promoted), timeout));
   }
 
   private CompletionStage<RestResponse> salvage(RestCall call) {
     return later(
         salvages.salvage(
-            collection(call), shard(call), body(call, ClusterOperationReader::salvage)));
+            call.collection(), call.shard(), call.body(ClusterOperationReader::salvage)));
   }
 }

@@ -33,7 +33,7 @@ final class RestResponseFactory {
   /** Runs the work. With {@code wait=false}, returns "accepted" at once and only logs failures. */
   static CompletionStage<RestResponse> awaited(
       RestCall call, Supplier<CompletionStage<RestResponse>> work) {
-    if (RequestParamParser.bool(call, "wait", true)) {
+    if (call.bool("wait", true)) {
       return work.get();
     }
     work.get()

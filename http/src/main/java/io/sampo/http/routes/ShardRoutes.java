@@ -2,10 +2,6 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.shard;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.now;
@@ -51,38 +47,37 @@ public record ShardRoutes(CollectionsApi collections, ClusterApi cluster) {
   }
 
   private CompletionStage<RestResponse> keys(RestCall call) {
-    var name = collection(call);
+    var name = call.collection();
     var keys = collections.shardKeys(name).map(all -> call.rights().visibleKeys(name, all));
     return now(
         out -> CollectionInfoWriter.shardKeys(keys, key -> collections.placement(name, key), out));
   }
 
   private CompletionStage<RestResponse> createKey(RestCall call) {
-    var collection = collection(call);
-    var timeout = timeout(call);
-    var key = body(call, ClusterOperationReader::newKey);
+    var collection = call.collection();
+    var timeout = call.timeout();
+    var key = call.body(ClusterOperationReader::newKey);
     return bool(collections.createShardKey(collection, key, timeout));
   }
 
   private CompletionStage<RestResponse> dropKey(RestCall call) {
-    var collection = collection(call);
-    var timeout = timeout(call);
-    var key = body(call, ClusterOperationReader::dropped);
+    var collection = call.collection();
+    var timeout = call.timeout();
+    var key = call.body(ClusterOperationReader::dropped);
     return bool(collections.deleteShardKey(collection, key, timeout));
   }
 
   private CompletionStage<RestResponse> clean(RestCall call) {
     return later(
-        collections.cleanShard(
-            collection(call), shard(call), RequestParamParser.bool(call, "wait"), timeout(call)),
+        collections.cleanShard(call.collection(), call.shard(), call.bool("wait"), call.timeout()),
         PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> operation(RestCall call) {
-    var collection = collection(call);
-    var timeout = timeout(call);
+    var collection = call.collection();
+    var timeout = call.timeout();
     return bool(
-        switch (body(call, ClusterOperationReader::operation)) {
+        switch (call.body(ClusterOperationReader::operation)) {
           case ClusterOperationRequest.CreateKey(var key) ->
               collections.createShardKey(collection, key, timeout);
           case ClusterOperationRequest.DropKey(var key) ->

@@ -4,9 +4,6 @@ import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
 import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
-import static io.sampo.http.routes.RequestParamParser.shard;
 import static io.sampo.http.routes.RestResponseFactory.awaited;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
@@ -79,27 +76,25 @@ public record SnapshotRoutes(SnapshotsApi snapshots) {
   }
 
   private static SnapshotScope ofCollection(RestCall call) {
-    return new SnapshotScope.OfCollection(collection(call));
+    return new SnapshotScope.OfCollection(call.collection());
   }
 
   private static SnapshotScope.OfShard ofShard(RestCall call) {
-    return new SnapshotScope.OfShard(collection(call), shard(call));
+    return new SnapshotScope.OfShard(call.collection(), call.shard());
   }
 
   private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
-    RequestBodyParser.none(call);
+    call.ignoreBody();
     return awaited(call, () -> later(snapshots.create(scope)));
   }
 
   private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {
-    RequestParamParser.bool(call, "wait", true);
+    call.bool("wait", true);
     var request =
-        body(
-            call,
-            (json, at) ->
-                scope instanceof SnapshotScope.OfShard
-                    ? SnapshotRecoveryRequestReader.recoverShard(json, at, call.client())
-                    : SnapshotRecoveryRequestReader.recover(json, at, call.client()));
+        call.body((json, at) ->
+            scope instanceof SnapshotScope.OfShard
+                ? SnapshotRecoveryRequestReader.recoverShard(json, at, call.client())
+                : SnapshotRecoveryRequestReader.recover(json, at, call.client()));
     return restore(call, scope, request.source(), request.recovery());
   }
 
@@ -121,7 +116,7 @@ public record SnapshotRoutes(SnapshotsApi snapshots) {
     if (!call.contentType().startsWith("multipart/")) {
       return text(400, "Could not find Content-Type header of a form");
     }
-    var recovery = RequestParamParser.recovery(call);
+    var recovery = call.recovery();
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
     return restore(call, scope, source, recovery);
   }
@@ -147,13 +142,13 @@ public record SnapshotRoutes(SnapshotsApi snapshots) {
 
   private CompletionStage<RestResponse> passOthers(RestCall call) {
     return snapshots
-        .createTemporary(ofShard(call), body(call, SnapshotRecoveryRequestReader::manifest))
+        .createTemporary(ofShard(call), call.body(SnapshotRecoveryRequestReader::manifest))
         .thenApply(made ->
             made.<RestResponse>map(RestResponse.File::new).orElseGet(RestResponse.Unchanged::new));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var source = body(call, SnapshotRecoveryRequestReader::source);
+    var source = call.body(SnapshotRecoveryRequestReader::source);
     return awaited(
         call,
         () ->

@@ -2,8 +2,6 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestBodyParser.body;
-import static io.sampo.http.routes.RequestParamParser.collection;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 
@@ -31,12 +29,12 @@ public record StandbyRoutes(StandbyApi standby) {
         Route.withBody(MANAGE, "POST", "/standby/control", call -> serve(call, true))
             .returningData(),
         Route.withoutBody(
-            MANAGE, "POST", ONE + "/overwrite", call -> bool(standby.overwrite(collection(call)))),
-        Route.get(READ_ALL, ONE + "/digests", call -> later(standby.compare(collection(call)))));
+            MANAGE, "POST", ONE + "/overwrite", call -> bool(standby.overwrite(call.collection()))),
+        Route.get(READ_ALL, ONE + "/digests", call -> later(standby.compare(call.collection()))));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var link = body(call, StandbyRoutes::readLink);
+    var link = call.body(StandbyRoutes::readLink);
     return bool(standby.follow(link.remote(), link.collections()));
   }
 

@@ -2,7 +2,6 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.ANY;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RequestParamParser.timeout;
 import static io.sampo.http.routes.RestResponseFactory.later;
 
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
@@ -26,26 +25,26 @@ public record TelemetryRoutes(TelemetryApi telemetry, String prefix) {
   }
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
-    int level = RequestParamParser.detailsLevel(call);
-    var anonymity = TelemetryAnonymizationMode.of(RequestParamParser.bool(call, "anonymize"));
-    boolean perCollection = RequestParamParser.bool(call, "per_collection");
+    int level = call.detailsLevel();
+    var anonymity = TelemetryAnonymizationMode.of(call.bool("anonymize"));
+    boolean perCollection = call.bool("per_collection");
     if (!call.rights().isGlobal()) {
       return later(
-          telemetry.view(true, timeout(call)),
+          telemetry.view(true, call.timeout()),
           (view, out) ->
               new TelemetryWriter(view, level, anonymity, false)
                   .writeCollections(call.rights()::sees, out));
     }
     return later(
-        telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, timeout(call)),
+        telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, call.timeout()),
         (view, out) -> new TelemetryWriter(view, level, anonymity, perCollection).write(out));
   }
 
   private CompletionStage<RestResponse> metrics(RestCall call) {
-    var anonymity = TelemetryAnonymizationMode.of(RequestParamParser.bool(call, "anonymize"));
-    boolean perCollection = RequestParamParser.bool(call, "per_collection");
+    var anonymity = TelemetryAnonymizationMode.of(call.bool("anonymize"));
+    boolean perCollection = call.bool("per_collection");
     return telemetry
-        .view(true, timeout(call))
+        .view(true, call.timeout())
         .thenCompose(view -> {
           var text =
               NodeMetricsRenderer.of(

@@ -15,23 +15,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class RequestParamParserTest {
+class RestCallTest {
   @Test
   void writesDoNotWaitUnlessAsked() {
-    assertThat(RequestParamParser.writeOptions(query()))
+    assertThat(query().writeOptions())
         .isEqualTo(new WriteOptions(false, WriteOptions.Ordering.WEAK, null));
-    assertThat(
-            RequestParamParser.writeOptions(
-                query("wait", "true", "ordering", "strong", "timeout", "0")))
+    assertThat(query("wait", "true", "ordering", "strong", "timeout", "0").writeOptions())
         .isEqualTo(new WriteOptions(true, WriteOptions.Ordering.STRONG, Duration.ZERO));
   }
 
   @Test
   void wordsThatNobodyKnowsAreMalformed() {
-    assertThatThrownBy(() -> RequestParamParser.writeOptions(query("wait", "1")))
+    assertThatThrownBy(() -> query("wait", "1").writeOptions())
         .hasMessage(
             "Deserialize error in query parameters: provided string was not `true` or `false` (parameter `wait`)");
-    assertThatThrownBy(() -> RequestParamParser.writeOptions(query("ordering", "hard")))
+    assertThatThrownBy(() -> query("ordering", "hard").writeOptions())
         .hasMessageContaining("unknown variant `hard`");
   }
 
@@ -42,10 +40,10 @@ class RequestParamParserTest {
       var call = query(name, "x");
       assertThatThrownBy(
               () -> {
-                RequestParamParser.writeOptions(call);
-                RequestParamParser.readOptions(call);
-                RequestParamParser.recovery(call);
-                RequestParamParser.number(call, "limit", 0);
+                call.writeOptions();
+                call.readOptions();
+                call.recovery();
+                call.number("limit", 0);
               })
           .hasMessageEndingWith(" (parameter `" + name + "`)");
     }
@@ -63,52 +61,49 @@ class RequestParamParserTest {
   }
 
   private static @Nullable Consistency consistency(String text) {
-    return RequestParamParser.readOptions(query("consistency", text)).consistency();
+    return query("consistency", text).readOptions().consistency();
   }
 
   @Test
   void zeroSecondsAreAWrongTypeForReadsAndABrokenRuleForCollections() {
-    assertThatThrownBy(() -> RequestParamParser.readOptions(query("timeout", "0")))
+    assertThatThrownBy(() -> query("timeout", "0").readOptions())
         .hasMessageStartingWith("Deserialize error");
-    assertThatThrownBy(() -> RequestParamParser.timeout(query("timeout", "0")))
+    assertThatThrownBy(() -> query("timeout", "0").timeout())
         .hasMessage(
             "Validation error in query parameters: [timeout: value 0 invalid, must be 1 or"
                 + " larger]");
-    assertThatThrownBy(() -> RequestParamParser.timeout(query("timeout", "-1")))
+    assertThatThrownBy(() -> query("timeout", "-1").timeout())
         .hasMessageContaining("invalid digit found in string");
-    assertThat(RequestParamParser.readOptions(query("timeout", "7")))
+    assertThat(query("timeout", "7").readOptions())
         .isEqualTo(new ReadOptions(null, Duration.ofSeconds(7), RequestContext.INTERNAL));
-    assertThat(RequestParamParser.timeout(query("timeout", "18446744073709551615"))).isPositive();
+    assertThat(query("timeout", "18446744073709551615").timeout()).isPositive();
   }
 
   @Test
   void newCollectionsHaveStricterNamesThanOldOnes() {
-    assertThat(RequestParamParser.collection(path("collection_name", "a:b"))).isEqualTo("a:b");
-    assertThatThrownBy(() -> RequestParamParser.newCollection(path("collection_name", "a:b")))
+    assertThat(path("collection_name", "a:b").collection()).isEqualTo("a:b");
+    assertThatThrownBy(() -> path("collection_name", "a:b").newCollection())
         .hasMessage(
             "Validation error in path parameters: [collection_name: collection name cannot contain"
                 + " \":\" char]");
-    assertThatThrownBy(() -> RequestParamParser.collection(path("collection_name", "a/b")))
+    assertThatThrownBy(() -> path("collection_name", "a/b").collection())
         .hasMessageContaining("cannot contain \"/\" char");
   }
 
   @Test
   void readsArePartialOnlyOnRequest() {
-    assertThat(RequestParamParser.missingShards(query())).isNull();
-    assertThat(RequestParamParser.missingShards(query("allow_partial", "false"))).isNull();
-    assertThat(RequestParamParser.missingShards(query("allow_partial", "true"))).isNotNull();
-    assertThat(RequestParamParser.missingShards(header("x-sampo-allow-partial", "False"))).isNull();
-    assertThat(RequestParamParser.missingShards(header("x-sampo-allow-partial", "True")))
-        .isNotNull();
-    assertThatThrownBy(() -> RequestParamParser.missingShards(header("x-sampo-allow-partial", "1")))
+    assertThat(query().missingShards()).isNull();
+    assertThat(query("allow_partial", "false").missingShards()).isNull();
+    assertThat(query("allow_partial", "true").missingShards()).isNotNull();
+    assertThat(header("x-sampo-allow-partial", "False").missingShards()).isNull();
+    assertThat(header("x-sampo-allow-partial", "True").missingShards()).isNotNull();
+    assertThatThrownBy(() -> header("x-sampo-allow-partial", "1").missingShards())
         .hasMessageContaining("`true` or `false`");
   }
 
   @Test
   void readsMayPreferReplicasByAffinity() {
-    var options =
-        RequestParamParser.readOptions(
-            header("x-qdrant-route-affinity", "session 5", "timeout", "7"));
+    var options = header("x-qdrant-route-affinity", "session 5", "timeout", "7").readOptions();
 
     assertThat(options.context().headers().affinity()).isEqualTo("session 5");
     assertThat(options).isEqualTo(new ReadOptions(null, Duration.ofSeconds(7), options.context()));
@@ -116,8 +111,8 @@ class RequestParamParserTest {
 
   @Test
   void fieldsArePaths() {
-    assertThat(RequestParamParser.field(path("field_name", "a[].b")).text()).isEqualTo("a[].b");
-    assertThatThrownBy(() -> RequestParamParser.field(path("field_name", "a b")))
+    assertThat(path("field_name", "a[].b").field().text()).isEqualTo("a[].b");
+    assertThatThrownBy(() -> path("field_name", "a b").field())
         .hasMessage("Deserialize error in path parameters: Invalid json path: 'a b'");
   }
 
