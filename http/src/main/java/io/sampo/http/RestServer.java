@@ -15,7 +15,6 @@ import io.sampo.http.routes.DeletionRoutes;
 import io.sampo.http.routes.DiagnosticRoutes;
 import io.sampo.http.routes.HealthAndVersionRoutes;
 import io.sampo.http.routes.InferenceRoutes;
-import io.sampo.http.routes.LocalShardRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.RepairRoutes;
@@ -77,7 +76,7 @@ public final class RestServer {
     routes.addAll(new CollectionRoutes(api.collections()).routes());
     routes.addAll(new PointRoutes(new TenantPointsApi(api.points(), api.collections())).routes());
     routes.addAll(ChangeRoutes.of(api.changes()));
-    routes.addAll(LocalShardRoutes.of(api.points()));
+    routes.addAll(new PointRoutes(api.points()).localShardRoutes());
     routes.addAll(new InferenceRoutes(api.inference()).routes());
     routes.addAll(new ClusterRoutes(api.cluster()).routes());
     routes.addAll(new ShardRoutes(api.collections(), api.cluster()).routes());

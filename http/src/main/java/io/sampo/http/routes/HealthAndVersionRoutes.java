@@ -5,11 +5,16 @@ import static io.sampo.cluster.api.access.RequiredAccess.OPEN;
 import static io.sampo.http.routes.RestResponseFactory.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.json.ApiJson;
+import io.sampo.runtime.JsonMappers;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -48,7 +53,19 @@ public final class HealthAndVersionRoutes {
   }
 
   private static CompletionStage<RestResponse> description(String version) {
-    return completedFuture(new RestResponse.Bare(out -> OpenApiDocument.write(version, out)));
+    return completedFuture(new RestResponse.Bare(out -> writeDescription(version, out)));
+  }
+
+  /**
+   * Writes the OpenAPI document. It is not cached, because it is rarely requested and takes about a
+   * megabyte of memory.
+   */
+  private static void writeDescription(String version, JsonGenerator out) throws IOException {
+    try (var in = HealthAndVersionRoutes.class.getResourceAsStream("openapi.json")) {
+      var description = JsonMappers.PLAIN.readTree(Objects.requireNonNull(in));
+      ((ObjectNode) description.path("info")).put("version", version);
+      JsonMappers.PLAIN.writeTree(out, description);
+    }
   }
 
   private static CompletionStage<RestResponse> readiness(

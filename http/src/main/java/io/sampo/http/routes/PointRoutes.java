@@ -4,6 +4,7 @@ import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_POINTS;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
 import static io.sampo.http.routes.RestResponseFactory.later;
 
+import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.points.LegacyQueryValidator;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
@@ -26,17 +27,21 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoints that update, read and search points. */
 public record PointRoutes(PointsApi points) {
   private static final String ONE = "/collections/{collection_name}";
   private static final String POINTS = ONE + "/points";
+
+  private record LocalRead<R>(PointRead<R> request, @Nullable ShardId owner) {}
 
   /** Returns the routes. They admit tenant tokens, which {@code points} must restrict. */
   public List<Route> routes() {
@@ -85,6 +90,14 @@ public record PointRoutes(PointsApi points) {
         legacyBatch("/discover/batch", LegacySearchReader::discover));
   }
 
+  /** Returns the routes that read this peer's replica of one shard, whatever its state. */
+  public List<Route> localShardRoutes() {
+    return List.of(
+        readLocal("", PointReadRequestReader::retrieve, PagedResultWriter::records),
+        readLocal("/scroll", PointReadRequestReader::scroll, PagedResultWriter::scroll),
+        readLocal("/count", PointReadRequestReader::count, PointRoutes::count));
+  }
+
   private Route update(String method, String path, StreamParser<UpdateRequest> form) {
     return Route.withBody(
         CHANGE_POINTS,
@@ -113,6 +126,28 @@ public record PointRoutes(PointsApi points) {
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
         READ_SCOPED, "POST", path, call -> respond(call, () -> call.body(form), writer));
+  }
+
+  private <R> Route readLocal(
+      String path,
+      Validating<PointRead<R>> form,
+      Function<ResultPage<R>, JsonFragmentWriter> writer) {
+    return Route.withBody(
+        RequiredAccess.READ,
+        "POST",
+        ONE + "/shards/{shard_id}/points" + path,
+        call -> {
+          var collection = call.collection();
+          var shard = call.shard();
+          var options = call.readOptions();
+          var body =
+              call.body((json, at) ->
+                  new LocalRead<>(
+                      form.read(json, at), PointReadRequestReader.hashRingFilter(json)));
+          var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner(), null));
+          return pages(
+              points.readPages(collection, body.request(), local).thenApply(writer), local);
+        });
   }
 
   private <R> Route legacy(
@@ -152,11 +187,11 @@ public record PointRoutes(PointsApi points) {
     return pages(points.readPages(collection, body.get(), options).thenApply(writer), options);
   }
 
-  static JsonFragmentWriter count(ResultPage<Long> count) {
+  private static JsonFragmentWriter count(ResultPage<Long> count) {
     return JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count.content(), out));
   }
 
-  static CompletionStage<RestResponse> pages(
+  private static CompletionStage<RestResponse> pages(
       CompletionStage<JsonFragmentWriter> result, ReadOptions options) {
     var memory = options.context().memory();
     return result.thenApply(first -> new RestResponse.Pages(first, memory, options.missing()));
