@@ -1,10 +1,13 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.storage.model.JsonPath;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts JSON values to plain Java values. A wrong type throws {@link JsonFormatException}. */
@@ -218,12 +221,15 @@ public final class JsonValueConverters {
   public static <E> E enumValue(Json json, Class<E> words) {
     var text = text(json);
     for (var enumValue : words.getEnumConstants()) {
-      if (JsonEnumNames.of((Enum<?>) enumValue).equals(text)) {
+      if (ApiJson.nameOf((Enum<?>) enumValue).equals(text)) {
         return enumValue;
       }
     }
-    throw new JsonFormatException(
-        "unknown variant `" + text + "`, expected " + JsonEnumNames.listOf(words));
+    var expected =
+        Arrays.stream(words.getEnumConstants())
+            .map(constant -> "`" + ApiJson.nameOf((Enum<?>) constant) + "`")
+            .collect(Collectors.joining(", "));
+    throw new JsonFormatException("unknown variant `" + text + "`, expected one of " + expected);
   }
 
   /** Reads an untagged union, replacing a format error that is not definite with {@code text}. */

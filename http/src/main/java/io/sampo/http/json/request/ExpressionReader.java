@@ -1,8 +1,8 @@
 package io.sampo.http.json.request;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.Expression;
@@ -26,13 +26,13 @@ final class ExpressionReader {
 
   private static Expression keyed(JsonObjectAccessor fields, Json json, FieldValidationContext at) {
     for (var function : Function.values()) {
-      var name = JsonEnumNames.of(function);
+      var name = ApiJson.nameOf(function);
       if (fields.has(name)) {
         return new Expression.Apply(function, fields.required(name, term -> read(term, at)));
       }
     }
     for (var kind : Kind.values()) {
-      var name = JsonEnumNames.of(kind) + "_decay";
+      var name = ApiJson.nameOf(kind) + "_decay";
       if (fields.has(name)) {
         return fields.required(name, decay -> decay(kind, decay, at));
       }

@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.http.json.JsonEnumNames;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
@@ -85,7 +85,7 @@ public final class CollectionInfoWriter {
   public static JsonValueWriter fieldSchema(FieldSchema schema) {
     return schema.withParams()
         ? out -> JsonObjectWriter.object(out, members -> params(schema, members))
-        : out -> out.writeString(JsonEnumNames.of(schema.type()));
+        : out -> out.writeString(ApiJson.nameOf(schema.type()));
   }
 
   private static void index(IndexInfo index, JsonObjectWriter members) throws IOException {

@@ -2,8 +2,6 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.json.ApiJson;
-import io.sampo.http.json.JsonEnumNames;
-import io.sampo.storage.schema.Distance;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
@@ -57,7 +55,6 @@ record JsonObjectWriter(JsonGenerator out) {
       case Integer number -> out.writeNumber(number);
       case Long number -> out.writeNumber(number);
       case Double number -> out.writeNumber(number);
-      case Distance distance -> out.writeString(JsonEnumNames.of(distance));
       default -> ApiJson.write(value, out);
     }
     return this;

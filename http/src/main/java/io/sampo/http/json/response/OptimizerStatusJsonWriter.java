@@ -2,7 +2,7 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.collections.CollectionOptimizerReport;
-import io.sampo.http.json.JsonEnumNames;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.shard.OptimizerReport;
@@ -52,7 +52,7 @@ public record OptimizerStatusJsonWriter(
 
     private static Part one(String word) {
       for (var part : values()) {
-        if (JsonEnumNames.of(part).equals(word)) {
+        if (ApiJson.nameOf(part).equals(word)) {
           return part;
         }
       }

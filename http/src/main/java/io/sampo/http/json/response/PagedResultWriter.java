@@ -1,13 +1,13 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.points.DistanceMatrix;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.api.points.ScrollPage;
-import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.FacetHit;
@@ -93,7 +93,7 @@ public final class PagedResultWriter {
     var error = result.error();
     if (error != null) {
       out.writeObjectFieldStart("error");
-      out.writeStringField("code", JsonEnumNames.of(error.code()));
+      out.writeStringField("code", ApiJson.nameOf(error.code()));
       out.writeStringField("message", error.message());
       if (error.point() != null) {
         out.writeFieldName("point_id");

@@ -2,7 +2,7 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
-import io.sampo.http.json.JsonEnumNames;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
@@ -38,7 +38,7 @@ public final class PointJsonWriter {
     if (result.operationId() != null) {
       out.writeNumberField("operation_id", result.operationId());
     }
-    out.writeStringField("status", JsonEnumNames.of(result.status()));
+    out.writeStringField("status", ApiJson.nameOf(result.status()));
     if (result.changed() != null) {
       out.writeNumberField("changed", result.changed());
     }

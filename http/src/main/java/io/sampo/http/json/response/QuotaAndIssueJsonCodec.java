@@ -12,7 +12,6 @@ import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.runtime.http.LenientUrlParser;
@@ -219,7 +218,7 @@ public final class QuotaAndIssueJsonCodec {
     var path = LenientUrlParser.encodeSegment(issue.collection());
     var body =
         new TreeMap<>(
-            Map.of("field_name", field.text(), "field_schema", JsonEnumNames.of(issue.type())));
+            Map.of("field_name", field.text(), "field_schema", ApiJson.nameOf(issue.type())));
     var action =
         new IssueReport.Action(
             "PUT",

@@ -25,6 +25,7 @@ import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.Distance;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.LocalDateTime;
@@ -38,10 +39,10 @@ import java.util.function.Function;
  * Thread-safe.
  *
  * <p>Fields are a record's components, in their order and in snake case. One that is {@code null}
- * is omitted, unless it has {@link JsonInclude}. Enum constants are in lower case, except that a
- * replica's state is written as Qdrant spells it. A reader may be of another release than the
- * writer, so it skips unknown fields, and reads a missing list as empty and an unknown constant as
- * {@code null}. A word that the commands print is therefore a {@code String}.
+ * is omitted, unless it has {@link JsonInclude}. Enum constants are in lower case, except that
+ * distances and replica states are written as Qdrant spells them. A reader may be of another
+ * release than the writer, so it skips unknown fields, and reads a missing list as empty and an
+ * unknown constant as {@code null}. A word that the commands print is therefore a {@code String}.
  */
 public final class ApiJson {
   private static final DateTimeFormatter TO_SECONDS =
@@ -61,8 +62,7 @@ public final class ApiJson {
           .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
           .addModule(
               new SimpleModule("api")
-                  .addSerializer(Enum.class, new ScalarSerializer<>(ApiJson::word))
-                  .addSerializer(ReplicaState.class, new ScalarSerializer<>(ReplicaState::label))
+                  .addSerializer(Enum.class, new ScalarSerializer<>(ApiJson::nameOf))
                   .addSerializer(PeerId.class, new ScalarSerializer<>(PeerId::value))
                   .addSerializer(LocalDateTime.class, new ScalarSerializer<>(TO_SECONDS::format))
                   .addSerializer(ShardKey.class, new ScalarSerializer<>(ApiJson::scalar))
@@ -93,9 +93,19 @@ public final class ApiJson {
     return value;
   }
 
-  /** Jackson's own lower case depends on the default locale. */
-  private static String word(Object constant) {
-    return ((Enum<?>) constant).name().toLowerCase(Locale.ROOT);
+  /** Returns the name of a constant in JSON. Jackson's own lower case depends on the locale. */
+  public static String nameOf(Enum<?> constant) {
+    return switch (constant) {
+      case Distance distance ->
+          switch (distance) {
+            case COSINE -> "Cosine";
+            case EUCLID -> "Euclid";
+            case DOT -> "Dot";
+            case MANHATTAN -> "Manhattan";
+          };
+      case ReplicaState state -> state.label();
+      default -> constant.name().toLowerCase(Locale.ROOT);
+    };
   }
 
   private static Object scalar(ShardKey key) {

@@ -3,32 +3,36 @@ package io.sampo.cluster.api.requests;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.sampo.cluster.api.json.ApiJson;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Profile;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Writes a profile as JSON, for REST and gRPC. */
 public final class ProfileWriter {
   private static final JsonFactory ASCII =
       JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
+  private record Explanation(List<Profile.Advice> advice, boolean truncated, Step root) {}
+
+  private record Step(
+      String name,
+      PeerId peer,
+      double startMs,
+      double durationMs,
+      Map<String, Object> details,
+      List<Step> steps) {}
+
   private ProfileWriter() {}
 
   public static void write(Profile profile, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    out.writeArrayFieldStart("advice");
-    for (var advice : profile.advice()) {
-      out.writeStartObject();
-      out.writeStringField("code", advice.code());
-      out.writeStringField("message", advice.message());
-      out.writeEndObject();
-    }
-    out.writeEndArray();
-    out.writeBooleanField("truncated", profile.truncated());
-    out.writeFieldName("root");
-    write(profile.root(), out);
-    out.writeEndObject();
+    ApiJson.write(
+        new Explanation(profile.advice(), profile.truncated(), describe(profile.root())), out);
   }
 
   /** Returns JSON of printable ASCII, truncated to fit a header of {@code maxChars} if possible. */
@@ -58,29 +62,22 @@ public final class ProfileWriter {
     return text.toString().replace("\u007f", "\\u007f");
   }
 
-  private static void write(Profile.Step step, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    out.writeStringField("name", step.name());
-    out.writeNumberField("peer", step.peer().value());
-    out.writeNumberField("start_ms", millis(step.startNanos()));
-    out.writeNumberField("duration_ms", millis(step.durationNanos()));
-    out.writeObjectFieldStart("details");
-    for (var detail : step.details().entrySet()) {
-      out.writeFieldName(detail.getKey().label());
-      switch (detail.getValue()) {
-        case Long nanos when detail.getKey().isDuration() -> out.writeNumber(millis(nanos));
-        case Long number -> out.writeNumber(number);
-        case Boolean flag -> out.writeBoolean(flag);
-        case Object text -> out.writeString(text.toString());
-      }
+  private static Step describe(Profile.Step step) {
+    var details = new LinkedHashMap<String, Object>();
+    for (var entry : step.details().entrySet()) {
+      var detail = entry.getKey();
+      var value = entry.getValue();
+      details.put(
+          detail.label(),
+          detail.isDuration() && value instanceof Long nanos ? millis(nanos) : value);
     }
-    out.writeEndObject();
-    out.writeArrayFieldStart("steps");
-    for (var inner : step.steps()) {
-      write(inner, out);
-    }
-    out.writeEndArray();
-    out.writeEndObject();
+    return new Step(
+        step.name(),
+        step.peer(),
+        millis(step.startNanos()),
+        millis(step.durationNanos()),
+        details,
+        step.steps().stream().map(ProfileWriter::describe).toList());
   }
 
   /** Converts to milliseconds, rounded to microseconds. */
