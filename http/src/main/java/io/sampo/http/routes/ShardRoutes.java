@@ -7,9 +7,12 @@ import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.now;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.collections.ClusterOperation;
 import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.http.json.request.ClusterOperationReader;
-import io.sampo.http.json.request.ClusterOperationRequest;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.RejectedException;
@@ -78,14 +81,11 @@ public record ShardRoutes(CollectionsApi collections, ClusterApi cluster) {
     var timeout = call.timeout();
     return bool(
         switch (call.body(ClusterOperationReader::operation)) {
-          case ClusterOperationRequest.CreateKey(var key) ->
-              collections.createShardKey(collection, key, timeout);
-          case ClusterOperationRequest.DropKey(var key) ->
+          case NewShardKey key -> collections.createShardKey(collection, key, timeout);
+          case ClusterOperation.DropKey(var key) ->
               collections.deleteShardKey(collection, key, timeout);
-          case ClusterOperationRequest.Change(var change) ->
-              collections.changeShards(collection, change, timeout);
-          case ClusterOperationRequest.Reshard(var change) ->
-              collections.reshard(collection, change, timeout);
+          case ReplicaChangeRequest change -> collections.changeShards(collection, change, timeout);
+          case ReshardingControlRequest change -> collections.reshard(collection, change, timeout);
         });
   }
 }

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.ReshardingInfo.Direction;
 import io.sampo.cluster.api.cluster.SalvageApi;
+import io.sampo.cluster.api.collections.ClusterOperation;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
@@ -16,8 +17,6 @@ import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.request.ClusterOperationRequest.Change;
-import io.sampo.http.json.request.ClusterOperationRequest.Reshard;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
@@ -90,7 +89,7 @@ public final class ClusterOperationReader {
   }
 
   /** Reads the body of {@code POST /collections/{c}/cluster}. */
-  public static ClusterOperationRequest operation(Json json, FieldValidationContext at) {
+  public static ClusterOperation operation(Json json, FieldValidationContext at) {
     return union(
         "ClusterOperations",
         json,
@@ -101,46 +100,43 @@ public final class ClusterOperationReader {
         });
   }
 
-  private static ClusterOperationRequest operation(
-      String name, Json json, FieldValidationContext at) {
+  private static ClusterOperation operation(String name, Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, name);
     var place = at.member(name);
     return switch (name) {
       case "move_shard" -> transfer(fields, false, place);
       case "replicate_shard" -> transfer(fields, true, place);
-      case "abort_transfer" -> new Change(new ReplicaChangeRequest.Abort(route(fields, place)));
+      case "abort_transfer" -> new ReplicaChangeRequest.Abort(route(fields, place));
       case "drop_replica" ->
-          new Change(
-              new ReplicaChangeRequest.Drop(
-                  shard(fields), fields.required("peer_id", ClusterOperationReader::peer)));
+          new ReplicaChangeRequest.Drop(
+              shard(fields), fields.required("peer_id", ClusterOperationReader::peer));
       case "restart_transfer" ->
-          new Change(
-              new ReplicaChangeRequest.Restart(
-                  route(fields, place), fields.required("method", TransferMethod.class)));
-      case "replicate_points" -> new Change(copy(fields, place));
-      case "create_sharding_key" -> new ClusterOperationRequest.CreateKey(newKey(json, at));
-      case "drop_sharding_key" -> new ClusterOperationRequest.DropKey(dropped(json, at));
-      case "start_resharding" -> new Reshard(resharding(json, at));
-      case "finish_migrating_points" -> new Reshard(migrated(json));
+          new ReplicaChangeRequest.Restart(
+              route(fields, place), fields.required("method", TransferMethod.class));
+      case "replicate_points" -> copy(fields, place);
+      case "create_sharding_key" -> newKey(json, at);
+      case "drop_sharding_key" -> new ClusterOperation.DropKey(dropped(json, at));
+      case "start_resharding" -> resharding(json, at);
+      case "finish_migrating_points" -> migrated(json);
       case "commit_read_hash_ring" -> await(Step.READ_RING_COMMITTED);
       case "commit_write_hash_ring" -> await(Step.WRITE_RING_COMMITTED);
       case "finish_resharding" -> await(Step.FINISHED);
-      default -> new Reshard(new ReshardingControlRequest.Abort());
+      default -> new ReshardingControlRequest.Abort();
     };
   }
 
-  private static Reshard await(Step step) {
-    return new Reshard(new ReshardingControlRequest.Await(step, null));
+  private static ClusterOperation await(Step step) {
+    return new ReshardingControlRequest.Await(step, null);
   }
 
-  private static ClusterOperationRequest transfer(
+  private static ClusterOperation transfer(
       JsonObjectAccessor fields, boolean keepsSource, FieldValidationContext at) {
     var route = route(fields, at);
     var method = fields.optional("method", TransferMethod.class);
     var to = route.toShard();
     return to != null && method == TransferMethod.RESHARDING_STREAM_RECORDS
-        ? new Reshard(new ReshardingControlRequest.MigratePoints(route.shard(), to))
-        : new Change(new ReplicaChangeRequest.Transfer(route, keepsSource, method));
+        ? new ReshardingControlRequest.MigratePoints(route.shard(), to)
+        : new ReplicaChangeRequest.Transfer(route, keepsSource, method);
   }
 
   private static ReplicaChangeRequest copy(JsonObjectAccessor fields, FieldValidationContext at) {

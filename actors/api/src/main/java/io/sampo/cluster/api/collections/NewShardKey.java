@@ -19,7 +19,8 @@ public record NewShardKey(
     @Nullable Integer shards,
     @Nullable Integer replicationFactor,
     @Nullable List<PeerId> placement,
-    @Nullable ReplicaState initial) {
+    @Nullable ReplicaState initial)
+    implements ClusterOperation {
   public NewShardKey {
     placement = placement == null ? null : List.copyOf(placement);
   }

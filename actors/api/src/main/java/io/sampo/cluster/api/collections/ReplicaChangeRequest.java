@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A client's request to transfer or drop a shard replica. */
-public sealed interface ReplicaChangeRequest {
+public sealed interface ReplicaChangeRequest extends ClusterOperation {
   /**
    * Returns this request with {@code method} as its transfer method, if it is a transfer request
    * without one. Other requests are returned unchanged.

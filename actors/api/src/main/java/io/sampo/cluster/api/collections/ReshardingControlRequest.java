@@ -8,7 +8,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A client's resharding request. */
-public sealed interface ReshardingControlRequest {
+public sealed interface ReshardingControlRequest extends ClusterOperation {
   /** Resharding gives no collection more shards than this. */
   int MAX_SHARDS = 1024;
 
