@@ -18,7 +18,6 @@ import io.sampo.grpc.services.HealthService;
 import io.sampo.grpc.services.PointsService;
 import io.sampo.grpc.services.QueryService;
 import io.sampo.grpc.services.SnapshotsService;
-import io.sampo.grpc.services.UnimplementedMethods;
 import io.sampo.grpc.transport.Http2Transport;
 import io.sampo.proto.CollectionsGrpc;
 import io.sampo.proto.HealthGrpc;
@@ -27,6 +26,8 @@ import io.sampo.proto.QdrantGrpc;
 import io.sampo.proto.QdrantOuterClass.HealthCheckReply;
 import io.sampo.proto.SnapshotsGrpc;
 import io.sampo.proto.StorageReadGrpc;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -99,9 +100,11 @@ public final class GrpcServer {
     methods.addAll(new QueryService(restricted).methods());
     methods.addAll(new SnapshotsService(api.snapshots()).methods());
     methods.add(healthCheck(settings));
-    methods.addAll(HealthService.methods(names, ready));
+    methods.addAll(new HealthService(names, ready).methods());
     methods.addAll(ReflectionService.methods(SERVICES));
-    methods.addAll(UnimplementedMethods.methods(SERVICES, methods));
+    for (var method : StorageReadGrpc.getServiceDescriptor().getMethods()) {
+      methods.add(unimplemented(method.getFullMethodName()));
+    }
     return methods;
   }
 
@@ -115,5 +118,16 @@ public final class GrpcServer {
             .build();
     return GrpcMethod.unary(
         RequiredAccess.OPEN, QdrantGrpc.getHealthCheckMethod(), _ -> completedFuture(reply));
+  }
+
+  /** Returns a method that fails with UNIMPLEMENTED, without decoding its request. */
+  private static GrpcMethod unimplemented(String name) {
+    return new GrpcMethod.Unary<>(
+        name,
+        RequiredAccess.ANY,
+        null,
+        _ -> name,
+        null,
+        _ -> RejectedException.failed(new Rejection.NotImplemented(name)));
   }
 }

@@ -43,19 +43,4 @@ public record Call<Q>(
   public double seconds() {
     return (clock.getAsLong() - startedNanos) / 1e9;
   }
-
-  /** Returns this call with its message replaced by {@code part}. */
-  public <P> Call<P> withMessage(P part) {
-    return new Call<>(
-        part,
-        collection,
-        context,
-        timeout,
-        userAgent,
-        missing,
-        startedNanos,
-        clock,
-        audit,
-        profile);
-  }
 }

@@ -3,6 +3,7 @@ package io.sampo.grpc.mapping;
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.error.InvalidArgumentException;
@@ -48,18 +49,20 @@ public final class RequestOptionsMapper {
   }
 
   /** Returns the options of a point update, which also come from the call's metadata. */
-  public static UpdateOptions update(Call<? extends Message> call) {
-    return UpdateOptions.of(write(call), call.context());
+  public static UpdateOptions update(Message request, RequestContext context) {
+    return UpdateOptions.of(write(request, context), context);
   }
 
   public static WriteOptions write(Call<? extends Message> call) {
-    var request = call.message();
+    return write(call.message(), call.context());
+  }
+
+  private static WriteOptions write(Message request, RequestContext context) {
     var ordering = (Points.WriteOrdering) request.getField(ProtoFields.field(request, "ordering"));
-    return call.context()
-        .beginWrite(
-            (boolean) request.getField(ProtoFields.field(request, "wait")),
-            ProtoFields.constant(ordering, "type", Ordering.class),
-            timeout(request));
+    return context.beginWrite(
+        (boolean) request.getField(ProtoFields.field(request, "wait")),
+        ProtoFields.constant(ordering, "type", Ordering.class),
+        timeout(request));
   }
 
   /** Returns the timeout. Its cap of 68 years keeps a deadline in nanoseconds from overflowing. */

@@ -20,37 +20,23 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * The {@code grpc.health.v1.Health} service. Every service is SERVING exactly when {@code /readyz}
  * reports the node as ready. The empty service name means the whole server.
+ *
+ * @param services the known service names
+ * @param ready reports whether the node is ready
  */
-public final class HealthService {
+public record HealthService(Set<String> services, Supplier<CompletionStage<Boolean>> ready) {
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
 
-  private final Set<String> services;
-  private final Supplier<CompletionStage<Boolean>> ready;
-
-  private HealthService(Set<String> services, Supplier<CompletionStage<Boolean>> ready) {
-    this.services = services;
-    this.ready = ready;
-  }
-
-  /**
-   * Returns the Check and Watch methods.
-   *
-   * @param services the known service names
-   * @param ready reports whether the node is ready
-   */
-  public static List<GrpcMethod> methods(
-      Set<String> services, Supplier<CompletionStage<Boolean>> ready) {
-    var service = new HealthService(services, ready);
+  /** Returns the Check and Watch methods. */
+  public List<GrpcMethod> methods() {
     return List.of(
         GrpcMethod.unary(
-            RequiredAccess.OPEN,
-            HealthGrpc.getCheckMethod(),
-            call -> service.check(call.message())),
+            RequiredAccess.OPEN, HealthGrpc.getCheckMethod(), call -> check(call.message())),
         new GrpcMethod.Streaming<>(
             HealthGrpc.getWatchMethod().getFullMethodName(),
             RequiredAccess.OPEN,
             HealthCheckRequest.parser(),
-            service::watch));
+            this::watch));
   }
 
   private CompletionStage<HealthCheckResponse> check(HealthCheckRequest request) {

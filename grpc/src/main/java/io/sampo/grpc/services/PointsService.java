@@ -67,22 +67,23 @@ public record PointsService(CollectionsApi collections, PointsApi points) {
   }
 
   private CompletionStage<PointsOperationResponse> upsert(Call<DecodedUpsertRequest> call) {
-    var rest = call.withMessage(call.message().rest());
-    return changed(call, update(rest, _ -> UpdateMapper.upsert(call.message())));
+    var upsert = call.message();
+    return changed(call, update(call, upsert.rest(), _ -> UpdateMapper.upsert(upsert)));
   }
 
   private <Q extends Message> GrpcMethod update(
       MethodDescriptor<Q, PointsOperationResponse> method,
       Function<Message, UpdateRequest> mapper) {
-    return change(CHANGE_POINTS, method, call -> update(call, mapper));
+    return change(CHANGE_POINTS, method, call -> update(call, call.message(), mapper));
   }
 
   private CompletionStage<UpdateResult> update(
-      Call<? extends Message> call, Function<Message, UpdateRequest> mapper) {
-    PointRequestValidator.update(call.message());
-    var update = mapper.apply(call.message());
+      Call<?> call, Message message, Function<Message, UpdateRequest> mapper) {
+    PointRequestValidator.update(message);
+    var update = mapper.apply(message);
     call.audit().add(update);
-    return points.update(call.collection(), update, RequestOptionsMapper.update(call));
+    return points.update(
+        call.collection(), update, RequestOptionsMapper.update(message, call.context()));
   }
 
   private CompletionStage<List<Points.UpdateResult>> updateBatch(
@@ -91,7 +92,8 @@ public record PointsService(CollectionsApi collections, PointsApi points) {
     var updates = UpdateMapper.batch(call.message());
     updates.forEach(call.audit()::add);
     return points
-        .updateBatch(call.collection(), updates, RequestOptionsMapper.update(call))
+        .updateBatch(
+            call.collection(), updates, RequestOptionsMapper.update(call.message(), call.context()))
         .thenApply(results -> results.stream().map(ResultMapper::update).toList());
   }
 
