@@ -249,14 +249,14 @@ public final class NodeMetricsRenderer {
   private void process(ProcessTelemetry process) {
     var memory = view.memory();
     out.gauge("memory_active_bytes", "Heap, non-heap and direct memory that the JVM has committed.")
-        .sample(memory.active());
+        .sample(memory.activeBytes());
     out.gauge("memory_allocated_bytes", "Heap, non-heap and direct memory in use.")
-        .sample(memory.allocated());
-    out.gauge("memory_metadata_bytes", "Memory for class metadata.").sample(memory.metadata());
+        .sample(memory.allocatedBytes());
+    out.gauge("memory_metadata_bytes", "Memory for class metadata.").sample(memory.metadataBytes());
     out.gauge("memory_resident_bytes", "Resident set size, including mapped files.")
-        .sample(memory.resident());
+        .sample(memory.residentBytes());
     out.gauge("memory_retained_bytes", "Heap that is committed but unused.")
-        .sample(memory.retained());
+        .sample(memory.retainedBytes());
     out.gauge("process_threads", "Threads of the process.").sample(process.threads());
     out.gauge("process_open_mmaps", "Memory mappings of the process.").sample(process.openMaps());
     out.gauge("system_max_mmaps", "Limit on memory mappings per process.")

@@ -8,6 +8,7 @@ import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.notImplemented;
 import static io.sampo.http.routes.RestResponseFactory.now;
+import static io.sampo.http.routes.RestResponseFactory.object;
 import static io.sampo.http.routes.RestResponseFactory.result;
 import static io.sampo.http.routes.RestResponseFactory.text;
 
@@ -52,7 +53,7 @@ public record ClusterRoutes(ClusterApi cluster) {
         Route.get(
             INSPECT,
             "/collections/{collection_name}/cluster",
-            call -> later(cluster.collection(call.collection()), ClusterStatusWriter::collection)),
+            call -> object(cluster.collection(call.collection()), ClusterStatusWriter::collection)),
         Route.get(
             INSPECT,
             "/collections/{collection_name}/digest",
@@ -61,7 +62,7 @@ public record ClusterRoutes(ClusterApi cluster) {
 
   private CompletionStage<RestResponse> status(RestCall call) {
     var status = cluster.status();
-    return now(out -> ClusterStatusWriter.status(status, out));
+    return object(all -> ClusterStatusWriter.status(status, all));
   }
 
   private CompletionStage<RestResponse> removePeer(RestCall call) {
@@ -126,8 +127,8 @@ public record ClusterRoutes(ClusterApi cluster) {
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
     int level = call.detailsLevel();
-    return later(
+    return object(
         cluster.telemetry(level, call.timeout()),
-        (response, out) -> ClusterStatusWriter.telemetry(response, level, call.rights(), out));
+        (response, all) -> ClusterStatusWriter.telemetry(response, level, call.rights(), all));
   }
 }

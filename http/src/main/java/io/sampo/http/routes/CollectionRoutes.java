@@ -7,6 +7,7 @@ import static io.sampo.cluster.api.access.RequiredAccess.READ;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.object;
 import static io.sampo.http.routes.RestResponseFactory.result;
 
 import io.sampo.cluster.api.collections.Alias;
@@ -62,7 +63,7 @@ public record CollectionRoutes(CollectionsApi collections) {
   private CompletionStage<RestResponse> info(RestCall call) {
     var name = call.collection();
     var keys = call.rights().shardKeys(name);
-    return later(
+    return object(
         keys.isPresent() ? collections.info(name, keys.get()) : collections.info(name),
         CollectionInfoWriter::info);
   }
@@ -71,9 +72,9 @@ public record CollectionRoutes(CollectionsApi collections) {
     var name = call.collection();
     var most = call.number("completed_limit", COMPLETED);
     var parts = OptimizerStatusJsonWriter.Part.parse(call.query().get("with"));
-    return later(
+    return object(
         collections.optimizations(name),
-        (all, out) -> new OptimizerStatusJsonWriter(all, parts, most).write(out));
+        (report, all) -> new OptimizerStatusJsonWriter(report, parts, most).write(all));
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {

@@ -3,9 +3,9 @@ package io.sampo.http.routes;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RestResponseFactory.later;
 import static io.sampo.http.routes.RestResponseFactory.notImplemented;
 import static io.sampo.http.routes.RestResponseFactory.now;
+import static io.sampo.http.routes.RestResponseFactory.object;
 import static io.sampo.http.routes.RestResponseFactory.result;
 
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
@@ -35,7 +35,7 @@ public record DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRe
         Route.get(
             READ,
             "/collections/{collection_name}/memory",
-            call -> later(diagnostics.memory(call.collection()), MemoryReportWriter::write)),
+            call -> object(diagnostics.memory(call.collection()), MemoryReportWriter::write)),
         Route.get(
             READ,
             "/collections/{collection_name}/recall",
@@ -51,7 +51,7 @@ public record DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRe
 
   private CompletionStage<RestResponse> logger() {
     var logging = diagnostics.logging();
-    return now(out -> DiagnosticsResponseWriter.logger(logging.settings(), logging.file(), out));
+    return object(all -> DiagnosticsResponseWriter.logger(logging.settings(), logging.file(), all));
   }
 
   private CompletionStage<RestResponse> updateLogger(RestCall call) {
@@ -62,7 +62,7 @@ public record DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRe
   private CompletionStage<RestResponse> slowRequests(RestCall call) {
     long limit = call.number("limit", DEFAULT_SLOW_REQUESTS);
     var entries = slowRequests.slowest(call.query().getOrDefault("request", ""), limit);
-    return now(out -> DiagnosticsResponseWriter.slowRequests(entries, out));
+    return object(all -> DiagnosticsResponseWriter.slowRequests(entries, all));
   }
 
   private static CompletionStage<RestResponse> stackTraces() {

@@ -3,6 +3,7 @@ package io.sampo.http.routes;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.JsonValueWriter;
+import io.sampo.http.json.response.JsonObjectWriter;
 import io.sampo.http.json.response.PagedResultWriter.Part;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -65,6 +66,16 @@ final class RestResponseFactory {
 
   static <T> CompletionStage<RestResponse> later(CompletionStage<T> stage, Part<T> writer) {
     return stage.thenApply(value -> new RestResponse.Result(out -> writer.write(value, out)));
+  }
+
+  /** Responds with an object that no record describes. */
+  static CompletionStage<RestResponse> object(JsonObjectWriter.Writer fields) {
+    return now(out -> JsonObjectWriter.object(out, fields));
+  }
+
+  static <T> CompletionStage<RestResponse> object(
+      CompletionStage<T> stage, JsonObjectWriter.ItemWriter<T> fields) {
+    return stage.thenCompose(value -> object(all -> fields.write(value, all)));
   }
 
   /** Starts work that may warn, and responds with any {@code warnings} beside its result. */

@@ -4,7 +4,7 @@ import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
 import static io.sampo.http.routes.RestResponseFactory.bool;
 import static io.sampo.http.routes.RestResponseFactory.later;
-import static io.sampo.http.routes.RestResponseFactory.now;
+import static io.sampo.http.routes.RestResponseFactory.object;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.collections.ClusterOperation;
@@ -52,8 +52,8 @@ public record ShardRoutes(CollectionsApi collections, ClusterApi cluster) {
   private CompletionStage<RestResponse> keys(RestCall call) {
     var name = call.collection();
     var keys = collections.shardKeys(name).map(all -> call.rights().visibleKeys(name, all));
-    return now(
-        out -> CollectionInfoWriter.shardKeys(keys, key -> collections.placement(name, key), out));
+    return object(
+        all -> CollectionInfoWriter.shardKeys(keys, key -> collections.placement(name, key), all));
   }
 
   private CompletionStage<RestResponse> createKey(RestCall call) {

@@ -2,7 +2,7 @@ package io.sampo.http.routes;
 
 import static io.sampo.cluster.api.access.RequiredAccess.ANY;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.object;
 
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
@@ -29,15 +29,15 @@ public record TelemetryRoutes(TelemetryApi telemetry, String prefix) {
     var anonymity = TelemetryAnonymizationMode.of(call.bool("anonymize"));
     boolean perCollection = call.bool("per_collection");
     if (!call.rights().isGlobal()) {
-      return later(
+      return object(
           telemetry.view(true, call.timeout()),
-          (view, out) ->
+          (view, all) ->
               new TelemetryWriter(view, level, anonymity, false)
-                  .writeCollections(call.rights()::sees, out));
+                  .writeCollections(call.rights()::sees, all));
     }
-    return later(
+    return object(
         telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, call.timeout()),
-        (view, out) -> new TelemetryWriter(view, level, anonymity, perCollection).write(out));
+        (view, all) -> new TelemetryWriter(view, level, anonymity, perCollection).write(all));
   }
 
   private CompletionStage<RestResponse> metrics(RestCall call) {

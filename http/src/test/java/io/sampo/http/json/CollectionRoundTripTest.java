@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.http.json.request.CollectionRequestReader;
 import io.sampo.http.json.request.FieldSchemaReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
+import io.sampo.http.json.response.JsonObjectWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
@@ -216,7 +217,8 @@ class CollectionRoundTripTest {
             null);
     var info =
         new CollectionInfo(Status.GREEN, null, 0, 0, 2, config, indexes, 0, 0, IndexCheck.NONE);
-    JsonValueWriter body = out -> CollectionInfoWriter.info(info, out);
+    JsonValueWriter body =
+        out -> JsonObjectWriter.object(out, all -> CollectionInfoWriter.info(info, all));
     return JSON.readTree(body.toBytes());
   }
 

@@ -26,7 +26,7 @@ class ProcessTelemetryReaderTest {
     var reader = new ProcessTelemetryReader(root);
     var process = reader.get();
 
-    assertThat(reader.memory().resident()).isEqualTo(2048 * 1024);
+    assertThat(reader.memory().residentBytes()).isEqualTo(2048 * 1024);
     assertThat(process.threads()).hasValue(41);
     assertThat(process.minorFaults()).hasValue(5341);
     assertThat(process.majorFaults()).hasValue(26);
@@ -44,9 +44,9 @@ class ProcessTelemetryReaderTest {
     assertThat(process.openFiles()).isEmpty();
     assertThat(process.minorFaults()).isEmpty();
     var memory = reader.memory();
-    assertThat(memory.resident()).isZero();
-    assertThat(memory.allocated()).isPositive();
-    assertThat(memory.active()).isGreaterThanOrEqualTo(memory.allocated());
+    assertThat(memory.residentBytes()).isZero();
+    assertThat(memory.allocatedBytes()).isPositive();
+    assertThat(memory.activeBytes()).isGreaterThanOrEqualTo(memory.allocatedBytes());
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
@@ -9,12 +8,9 @@ import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
 import io.sampo.cluster.api.cluster.ClusterTelemetry;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.TransferInfo;
-import io.sampo.shard.model.VersionVectorSummary;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the status of the cluster and of its replicas as JSON. */
@@ -27,19 +23,13 @@ public final class ClusterStatusWriter {
   private ClusterStatusWriter() {}
 
   /** Writes this peer's view of the cluster. An empty status means cluster mode is disabled. */
-  public static void status(Optional<ClusterStatus> status, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          if (status.isEmpty()) {
-            all.field("status", "disabled");
-          } else {
-            enabled(status.get(), all);
-          }
-        });
-  }
-
-  private static void enabled(ClusterStatus status, JsonObjectWriter all) throws IOException {
+  public static void status(Optional<ClusterStatus> cluster, JsonObjectWriter all)
+      throws IOException {
+    if (cluster.isEmpty()) {
+      all.field("status", "disabled");
+      return;
+    }
+    var status = cluster.get();
     all.field("status", "enabled")
         .field("peer_id", status.self())
         .map("peers", status.peers(), (peer, one) -> one.field("uri", peer.uri()))
@@ -82,20 +72,17 @@ public final class ClusterStatusWriter {
   }
 
   /** Writes the replicas, transfers and resharding of a collection. */
-  public static void collection(CollectionClusterInfo collection, JsonGenerator out)
+  public static void collection(CollectionClusterInfo collection, JsonObjectWriter all)
       throws IOException {
     var transfers = collection.transfers().stream().map(one -> transfer(collection, one)).toList();
     var resharding = collection.resharding();
-    JsonObjectWriter.object(
-        out,
-        all ->
-            all.field("peer_id", collection.self())
-                .field("shard_count", collection.shardCount())
-                .field("local_shards", collection.local())
-                .field("remote_shards", collection.remote())
-                .field("shard_transfers", transfers)
-                .optional("resharding_operations", resharding == null ? null : List.of(resharding))
-                .optional("resharding_rollback", collection.rollback()));
+    all.field("peer_id", collection.self())
+        .field("shard_count", collection.shardCount())
+        .field("local_shards", collection.local())
+        .field("remote_shards", collection.remote())
+        .field("shard_transfers", transfers)
+        .optional("resharding_operations", resharding == null ? null : List.of(resharding))
+        .optional("resharding_rollback", collection.rollback());
   }
 
   private static Transfer transfer(CollectionClusterInfo collection, TransferInfo transfer) {
@@ -105,15 +92,12 @@ public final class ClusterStatusWriter {
 
   /** Writes the telemetry collected from all peers. */
   public static void telemetry(
-      ClusterTelemetry telemetry, int level, Rights rights, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          all.object("collections", members -> collections(telemetry, level, rights, members));
-          if (rights.isGlobal()) {
-            all.object("cluster", members -> peers(telemetry, members));
-          }
-        });
+      ClusterTelemetry telemetry, int level, Rights rights, JsonObjectWriter all)
+      throws IOException {
+    all.object("collections", members -> collections(telemetry, level, rights, members));
+    if (rights.isGlobal()) {
+      all.object("cluster", members -> peers(telemetry, members));
+    }
   }
 
   private static void collections(
@@ -126,7 +110,7 @@ public final class ClusterStatusWriter {
             one -> {
               one.field("id", collection.getKey());
               if (level >= SHARDS_LEVEL) {
-                one.array("shards", collection.getValue(), ClusterStatusWriter::shard);
+                one.field("shards", collection.getValue());
               }
             });
       }
@@ -139,40 +123,6 @@ public final class ClusterStatusWriter {
         .field("enabled", true)
         .field("number_of_peers", telemetry.peers().size())
         .map("peers", telemetry.peers(), ClusterStatusWriter::peer);
-  }
-
-  private static void shard(ClusterTelemetry.Shard shard, JsonObjectWriter members)
-      throws IOException {
-    members
-        .field("id", shard.id())
-        .optional("key", shard.key())
-        .array("replicas", shard.replicas(), ClusterStatusWriter::replica);
-  }
-
-  private static void replica(ClusterTelemetry.Replica replica, JsonObjectWriter members)
-      throws IOException {
-    members
-        .field("peer_id", replica.peer())
-        .field("state", replica.state())
-        .field("status", replica.status())
-        .field("total_optimized_points", replica.optimizedPoints())
-        .field("vectors_size_bytes", replica.vectorsBytes())
-        .field("payloads_size_bytes", replica.payloadsBytes())
-        .field("num_points", replica.points())
-        .field("num_vectors", replica.vectors())
-        .field("num_vectors_by_name", new TreeMap<>(replica.vectorsByName()))
-        .optional("history", replica.history(), ClusterStatusWriter::history);
-  }
-
-  /**
-   * Writes a replica's history: its version and a "generations" array. The array is empty before
-   * the replica's first operation, and has one entry afterwards.
-   */
-  static void history(VersionVectorSummary history, JsonObjectWriter members) throws IOException {
-    List<UUID> generations = history.version() > 0 ? List.of(history.generation()) : List.of();
-    members
-        .field("version", history.version())
-        .array("generations", generations, (id, one) -> one.field("id", id).field("start", 0));
   }
 
   private static void peer(ClusterTelemetry.Peer peer, JsonObjectWriter members)

@@ -34,25 +34,19 @@ public final class CollectionInfoWriter {
 
   /** Writes the shard keys. Empty means that the collection uses automatic sharding. */
   public static void shardKeys(
-      Optional<List<ShardKey>> keys, Function<ShardKey, List<PeerId>> placement, JsonGenerator out)
+      Optional<List<ShardKey>> keys,
+      Function<ShardKey, List<PeerId>> placement,
+      JsonObjectWriter all)
       throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          if (keys.isPresent()) {
-            all.array(
-                "shard_keys",
-                keys.get(),
-                (key, one) -> one.field("key", key).unlessEmpty("placement", placement.apply(key)));
-          }
-        });
+    if (keys.isPresent()) {
+      all.array(
+          "shard_keys",
+          keys.get(),
+          (key, one) -> one.field("key", key).unlessEmpty("placement", placement.apply(key)));
+    }
   }
 
-  public static void info(CollectionInfo info, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(out, all -> info(info, all));
-  }
-
-  private static void info(CollectionInfo info, JsonObjectWriter members) throws IOException {
+  public static void info(CollectionInfo info, JsonObjectWriter members) throws IOException {
     var warnings = info.warnings().stream().map(message -> Map.of("message", message)).toList();
     members
         .field("status", info.status())

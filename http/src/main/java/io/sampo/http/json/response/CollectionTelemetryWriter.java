@@ -178,7 +178,7 @@ record CollectionTelemetryWriter(int level, TelemetryAnonymizationMode anonymity
     members.object("optimizations", all -> optimizations(collection, shard, local, all));
     members.field("async_scorer", false);
     if (anonymity == TelemetryAnonymizationMode.NONE) {
-      members.object("history", local.history(), ClusterStatusWriter::history);
+      members.field("history", local.history());
     }
     if (level >= SEGMENTS_LEVEL) {
       members.object(

@@ -23,20 +23,17 @@ public final class DiagnosticsResponseWriter {
   private DiagnosticsResponseWriter() {}
 
   public static void logger(
-      RuntimeLoggingConfigurator.Settings settings, Path file, JsonGenerator out)
+      RuntimeLoggingConfigurator.Settings settings, Path file, JsonObjectWriter logger)
       throws IOException {
-    JsonObjectWriter.object(
-        out,
-        logger ->
-            output(logger, settings.console())
-                .field("color", null)
-                .object(
-                    "on_disk",
-                    disk ->
-                        output(disk, settings.disk())
-                            .field("enabled", settings.diskEnabled())
-                            .field("log_file", file.toString())
-                            .field("buffer_size_bytes", null)));
+    output(logger, settings.console())
+        .field("color", null)
+        .object(
+            "on_disk",
+            disk ->
+                output(disk, settings.disk())
+                    .field("enabled", settings.diskEnabled())
+                    .field("log_file", file.toString())
+                    .field("buffer_size_bytes", null));
   }
 
   private static JsonObjectWriter output(
@@ -47,10 +44,9 @@ public final class DiagnosticsResponseWriter {
         .field("span_events", null);
   }
 
-  public static void slowRequests(List<SlowRequestLog.Entry> entries, JsonGenerator out)
+  public static void slowRequests(List<SlowRequestLog.Entry> entries, JsonObjectWriter all)
       throws IOException {
-    JsonObjectWriter.object(
-        out, all -> all.array("requests", entries, DiagnosticsResponseWriter::slowRequest));
+    all.array("requests", entries, DiagnosticsResponseWriter::slowRequest);
   }
 
   private static void slowRequest(SlowRequestLog.Entry entry, JsonObjectWriter members)

@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
  * Writes a JSON object that no record describes, because its fields depend on the request or come
  * from several records. The value of a field is anything that {@link ApiJson} binds.
  */
-record JsonObjectWriter(JsonGenerator out) {
+public record JsonObjectWriter(JsonGenerator out) {
 
   @FunctionalInterface
-  interface Writer {
+  public interface Writer {
     void write(JsonObjectWriter members) throws IOException;
   }
 
   /** Writes the fields of the object that stands for an item. */
   @FunctionalInterface
-  interface ItemWriter<T> {
+  public interface ItemWriter<T> {
     void write(T item, JsonObjectWriter members) throws IOException;
   }
 
   /** Writes a JSON object whose fields {@code writer} supplies. */
-  static void object(JsonGenerator out, Writer writer) throws IOException {
+  public static void object(JsonGenerator out, Writer writer) throws IOException {
     out.writeStartObject();
     writer.write(new JsonObjectWriter(out));
     out.writeEndObject();

@@ -1,6 +1,5 @@
 package io.sampo.http.json.response;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.cluster.ClusterWideResult;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
@@ -25,23 +24,21 @@ public final class MemoryReportWriter {
         component -> byName(component.kind()).put(component.name(), component.usage()));
   }
 
-  public static void write(ClusterWideResult<ShardComponentMemoryUsage> report, JsonGenerator out)
+  public static void write(
+      ClusterWideResult<ShardComponentMemoryUsage> report, JsonObjectWriter all)
       throws IOException {
     var writer = new MemoryReportWriter(report.items());
     var usages = report.items().stream().map(ShardComponentMemoryUsage::usage);
     var warnings =
         report.missingPeers().stream()
             .map(peer -> "Peer " + peer + " sent no report, so its replicas are not included");
-    JsonObjectWriter.object(
-        out,
-        all ->
-            all.field("total", usages.reduce(Usage.NONE, Usage::plus))
-                .field("vectors", writer.vectors(Kind.VECTORS, Kind.VECTOR_INDEX))
-                .field("sparse_vectors", writer.vectors(Kind.SPARSE_VECTORS, Kind.SPARSE_INDEX))
-                .field("payload", writer.usage(Kind.PAYLOAD, ""))
-                .field("payload_index", writer.payloadIndexes())
-                .field("other", Map.of("id_tracker", writer.usage(Kind.ID_TRACKER, "")))
-                .unlessEmpty("warnings", warnings.toList()));
+    all.field("total", usages.reduce(Usage.NONE, Usage::plus))
+        .field("vectors", writer.vectors(Kind.VECTORS, Kind.VECTOR_INDEX))
+        .field("sparse_vectors", writer.vectors(Kind.SPARSE_VECTORS, Kind.SPARSE_INDEX))
+        .field("payload", writer.usage(Kind.PAYLOAD, ""))
+        .field("payload_index", writer.payloadIndexes())
+        .field("other", Map.of("id_tracker", writer.usage(Kind.ID_TRACKER, "")))
+        .unlessEmpty("warnings", warnings.toList());
   }
 
   private Map<String, Usage> byName(Kind kind) {

@@ -1,6 +1,5 @@
 package io.sampo.http.json.response;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.collections.CollectionOptimizerReport;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.storage.model.RejectedException;
@@ -73,11 +72,7 @@ public record OptimizerStatusJsonWriter(
     return items;
   }
 
-  public void write(JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(out, this::sections);
-  }
-
-  private void sections(JsonObjectWriter members) throws IOException {
+  public void write(JsonObjectWriter members) throws IOException {
     members
         .object("summary", this::summary)
         .array("running", each(OptimizerReport::running), this::optimization);

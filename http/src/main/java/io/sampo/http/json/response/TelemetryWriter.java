@@ -1,6 +1,5 @@
 package io.sampo.http.json.response;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.HostTelemetry;
@@ -36,29 +35,22 @@ public record TelemetryWriter(
   private static final int CONFIG_LEVEL = 2;
   private static final int PEERS_LEVEL = 3;
 
-  /** Writes the full telemetry. */
-  public void write(JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(out, this::everything);
-  }
-
   /** Writes the telemetry for a client without global access: no peers, requests or memory. */
-  public void writeCollections(Predicate<String> isVisible, JsonGenerator out) throws IOException {
+  public void writeCollections(Predicate<String> isVisible, JsonObjectWriter all)
+      throws IOException {
     var visible = view.collections().stream().filter(one -> isVisible.test(one.name())).toList();
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          common(visible.size(), visible, all);
-          if (level >= COLLECTIONS_LEVEL) {
-            all.object("hardware", visible, this::hardware);
-          }
-        });
+    common(visible.size(), visible, all);
+    if (level >= COLLECTIONS_LEVEL) {
+      all.object("hardware", visible, this::hardware);
+    }
   }
 
-  private void everything(JsonObjectWriter all) throws IOException {
+  /** Writes the full telemetry. */
+  public void write(JsonObjectWriter all) throws IOException {
     common(view.collectionCount(), view.collections(), all);
     all.object("cluster", this::cluster).object("requests", this::requests);
     if (level >= COLLECTIONS_LEVEL) {
-      all.object("memory", this::memory)
+      all.field("memory", view.memory())
           .object("hardware", view.collections(), this::hardware)
           .object("search_pool", this::searchPool);
     }
@@ -247,16 +239,6 @@ public record TelemetryWriter(
           .field("total_duration_micros", durations.totalMicros())
           .optional("last_responded", durations.last().orElse(null));
     }
-  }
-
-  private void memory(JsonObjectWriter members) throws IOException {
-    var memory = view.memory();
-    members
-        .field("active_bytes", memory.active())
-        .field("allocated_bytes", memory.allocated())
-        .field("metadata_bytes", memory.metadata())
-        .field("resident_bytes", memory.resident())
-        .field("retained_bytes", memory.retained());
   }
 
   private void hardware(List<CollectionTelemetry> shown, JsonObjectWriter members)

@@ -24,7 +24,7 @@ class ClusterStatusWriterTest {
             new PeerId(7), 4, List.of(), List.of(), List.of(), Map.of(), resharding, null);
     var text = new StringWriter();
     try (var out = new JsonFactory().createGenerator(text)) {
-      ClusterStatusWriter.collection(info, out);
+      JsonObjectWriter.object(out, all -> ClusterStatusWriter.collection(info, all));
     }
     assertThat(text.toString()).contains("\"shard_id\":4", "\"shard_ids\":[4,5,6]");
   }

@@ -74,7 +74,7 @@ class OptimizerStatusJsonWriterTest {
   private static JsonNode written(Set<Part> parts, long most) throws IOException {
     var bytes = new ByteArrayOutputStream();
     try (var out = JSON.createGenerator(bytes)) {
-      new OptimizerStatusJsonWriter(ALL, parts, most).write(out);
+      JsonObjectWriter.object(out, new OptimizerStatusJsonWriter(ALL, parts, most)::write);
     }
     return JSON.readTree(bytes.toByteArray());
   }

@@ -100,10 +100,8 @@ class TelemetryWriterTest {
 
   private static JsonNode written(
       int level, TelemetryAnonymizationMode anonymity, boolean perCollection) throws IOException {
-    JsonValueWriter body =
-        out ->
-            new TelemetryWriter(TelemetryFixture.view(), level, anonymity, perCollection)
-                .write(out);
+    var writer = new TelemetryWriter(TelemetryFixture.view(), level, anonymity, perCollection);
+    JsonValueWriter body = out -> JsonObjectWriter.object(out, writer::write);
     return JSON.readTree(body.toBytes());
   }
 

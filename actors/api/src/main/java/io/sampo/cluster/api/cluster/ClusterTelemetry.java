@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +24,30 @@ public record ClusterTelemetry(
 
   /** The state and size that a peer reports for its replica. */
   public record Replica(
-      PeerId peer,
+      PeerId peerId,
       ReplicaState state,
       String status,
-      long optimizedPoints,
-      long vectorsBytes,
-      long payloadsBytes,
-      long points,
-      long vectors,
-      Map<String, Long> vectorsByName,
-      @Nullable VersionVectorSummary history) {}
+      long totalOptimizedPoints,
+      long vectorsSizeBytes,
+      long payloadsSizeBytes,
+      long numPoints,
+      long numVectors,
+      Map<String, Long> numVectorsByName,
+      @Nullable VersionVectorSummary history) {
+    public Replica {
+      numVectorsByName = new TreeMap<>(numVectorsByName);
+    }
+  }
+
+  /** A replica's history as Qdrant shows it. It has one generation from its first operation on. */
+  public record History(long version, List<Generation> generations) {
+    public record Generation(UUID id, long start) {}
+
+    public static History of(VersionVectorSummary history) {
+      var only = new Generation(history.generation(), 0);
+      return new History(history.version(), history.version() > 0 ? List.of(only) : List.of());
+    }
+  }
 
   /** The telemetry of one peer. The details are absent if the peer did not respond. */
   public record Peer(String uri, Optional<Details> details) {}

@@ -21,8 +21,10 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.sampo.cluster.api.cluster.ClusterTelemetry.History;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.Distance;
@@ -62,10 +64,11 @@ public final class ApiJson {
           .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
           .addModule(
               new SimpleModule("api")
-                  .addSerializer(Enum.class, new ScalarSerializer<>(ApiJson::nameOf))
-                  .addSerializer(PeerId.class, new ScalarSerializer<>(PeerId::value))
-                  .addSerializer(LocalDateTime.class, new ScalarSerializer<>(TO_SECONDS::format))
-                  .addSerializer(ShardKey.class, new ScalarSerializer<>(ApiJson::scalar))
+                  .addSerializer(Enum.class, new StandInSerializer<>(ApiJson::nameOf))
+                  .addSerializer(PeerId.class, new StandInSerializer<>(PeerId::value))
+                  .addSerializer(LocalDateTime.class, new StandInSerializer<>(TO_SECONDS::format))
+                  .addSerializer(ShardKey.class, new StandInSerializer<>(ApiJson::scalar))
+                  .addSerializer(VersionVectorSummary.class, new StandInSerializer<>(History::of))
                   .addDeserializer(ShardKey.class, new ShardKeyDeserializer()))
           .build();
 
@@ -115,18 +118,18 @@ public final class ApiJson {
     };
   }
 
-  /** Writes a value as the string or number that stands for it. */
-  private static final class ScalarSerializer<T> extends JsonSerializer<T> {
-    private final Function<T, Object> scalar;
+  /** Writes a value as the string, number or record that stands for it. */
+  private static final class StandInSerializer<T> extends JsonSerializer<T> {
+    private final Function<T, Object> standIn;
 
-    ScalarSerializer(Function<T, Object> scalar) {
-      this.scalar = scalar;
+    StandInSerializer(Function<T, Object> standIn) {
+      this.standIn = standIn;
     }
 
     @Override
     public void serialize(T value, JsonGenerator out, SerializerProvider provider)
         throws IOException {
-      provider.defaultSerializeValue(scalar.apply(value), out);
+      provider.defaultSerializeValue(standIn.apply(value), out);
     }
   }
 

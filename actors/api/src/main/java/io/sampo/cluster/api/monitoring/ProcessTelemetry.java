@@ -23,11 +23,16 @@ public record ProcessTelemetry(
   /**
    * Memory statistics in bytes.
    *
-   * @param active committed heap and non-heap memory, plus direct buffers
-   * @param allocated the part of {@code active} that is in use
-   * @param metadata the part used for class metadata
-   * @param resident the resident set size, including mapped files
-   * @param retained committed but unused heap
+   * @param activeBytes committed heap and non-heap memory, plus direct buffers
+   * @param allocatedBytes the part of {@code activeBytes} that is in use
+   * @param metadataBytes the part used for class metadata
+   * @param residentBytes the resident set size, including mapped files
+   * @param retainedBytes committed but unused heap
    */
-  public record Memory(long active, long allocated, long metadata, long resident, long retained) {}
+  public record Memory(
+      long activeBytes,
+      long allocatedBytes,
+      long metadataBytes,
+      long residentBytes,
+      long retainedBytes) {}
 }
