@@ -1,9 +1,6 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.storage.model.RejectedException;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,29 +9,21 @@ import org.jspecify.annotations.Nullable;
  * The REST headers or gRPC metadata that reads and updates act on, as the client sent them. A
  * method throws a {@link RejectedException} if its header is malformed, so endpoints that do not
  * ask for a header ignore it.
+ *
+ * @param affinity the value for which reads use the same replica of a shard while it is available
  */
-public record RequestHeaders(Map<Name, String> values) {
-  /** The headers, with their names in lower case. */
-  public enum Name {
-    AFFINITY("x-qdrant-route-affinity"),
-    ALLOW_PARTIAL("x-sampo-allow-partial"),
-    IDEMPOTENCY_KEY("idempotency-key"),
-    REQUIRE_CHANGE("sampo-require-change");
+public record RequestHeaders(
+    @Nullable String affinity,
+    @Nullable String allowPartial,
+    @Nullable String key,
+    @Nullable String requireChange) {
+  public static final String AFFINITY = "x-qdrant-route-affinity";
+  public static final String ALLOW_PARTIAL = "x-sampo-allow-partial";
+  public static final String IDEMPOTENCY_KEY = "idempotency-key";
+  public static final String REQUIRE_CHANGE = "sampo-require-change";
 
-    private final String text;
+  public static final RequestHeaders NONE = new RequestHeaders(null, null, null, null);
 
-    Name(String text) {
-      this.text = text;
-    }
-
-    public String text() {
-      return text;
-    }
-  }
-
-  public static final RequestHeaders NONE = new RequestHeaders(Map.of());
-
-  private static final List<Name> NAMES = List.of(Name.values());
   private static final int MAX_KEY_CHARS = 255;
   private static final Pattern KEY = Pattern.compile("[!-~]{1," + MAX_KEY_CHARS + "}");
 
@@ -46,34 +35,25 @@ public record RequestHeaders(Map<Name, String> values) {
 
   /** Collects the headers; {@code header} returns one by its name, or {@code null}. */
   public static RequestHeaders of(Function<String, @Nullable String> header) {
-    var values = new EnumMap<Name, String>(Name.class);
-    for (var name : NAMES) {
-      var value = header.apply(name.text());
-      if (value != null) {
-        values.put(name, value);
-      }
-    }
-    return new RequestHeaders(values);
-  }
-
-  /** Returns the value for which reads use the same replica of a shard while it is available. */
-  public @Nullable String affinity() {
-    return values.get(Name.AFFINITY);
+    return new RequestHeaders(
+        header.apply(AFFINITY),
+        header.apply(ALLOW_PARTIAL),
+        header.apply(IDEMPOTENCY_KEY),
+        header.apply(REQUIRE_CHANGE));
   }
 
   /** Returns true if the client accepts a result without the shards that are unavailable. */
   public boolean allowsPartial() {
-    return flag(Name.ALLOW_PARTIAL);
+    return flag(ALLOW_PARTIAL, allowPartial);
   }
 
   public @Nullable String idempotencyKey() {
-    var header = values.get(Name.IDEMPOTENCY_KEY);
-    return header == null ? null : parseKey(header);
+    return key == null ? null : parseKey(key);
   }
 
   /** Returns true if a conditional update that changes no point is an error. */
   public boolean requiresChange() {
-    return flag(Name.REQUIRE_CHANGE);
+    return flag(REQUIRE_CHANGE, requireChange);
   }
 
   /** Parses the headers of an update, so that a malformed one fails it before it is admitted. */
@@ -100,19 +80,18 @@ public record RequestHeaders(Map<Name, String> values) {
 
   private static RejectedException malformedKey() {
     return malformed(
-        Name.IDEMPOTENCY_KEY,
+        IDEMPOTENCY_KEY,
         "1 to " + MAX_KEY_CHARS + " visible ASCII characters, optionally in double quotes");
   }
 
-  private boolean flag(Name name) {
-    var header = values.getOrDefault(name, "false");
-    if (!header.equalsIgnoreCase("true") && !header.equalsIgnoreCase("false")) {
+  private static boolean flag(String name, @Nullable String header) {
+    if (header != null && !header.equalsIgnoreCase("true") && !header.equalsIgnoreCase("false")) {
       throw malformed(name, "`true` or `false`");
     }
     return Boolean.parseBoolean(header);
   }
 
-  private static RejectedException malformed(Name name, String expected) {
-    return RejectedException.badInput("the header " + name.text() + " must be " + expected);
+  private static RejectedException malformed(String name, String expected) {
+    return RejectedException.badInput("the header " + name + " must be " + expected);
   }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class RequestHeadersTest {
   private static UpdateOptions withKey(String header) {
-    return UpdateFixtures.withHeader(RequestHeaders.Name.IDEMPOTENCY_KEY, header);
+    return UpdateFixtures.withHeader(RequestHeaders.IDEMPOTENCY_KEY, header);
   }
 
   private static boolean requiresChange(String header) {
-    return UpdateFixtures.withHeader(RequestHeaders.Name.REQUIRE_CHANGE, header)
+    return UpdateFixtures.withHeader(RequestHeaders.REQUIRE_CHANGE, header)
         .context()
         .headers()
         .requiresChange();
@@ -73,7 +73,7 @@ class RequestHeadersTest {
 
   @Test
   void aMalformedHeaderFailsAnUpdateBeforeItRuns() {
-    assertThatThrownBy(() -> UpdateFixtures.withHeader(RequestHeaders.Name.REQUIRE_CHANGE, "1"))
+    assertThatThrownBy(() -> UpdateFixtures.withHeader(RequestHeaders.REQUIRE_CHANGE, "1"))
         .hasMessage("Wrong input: the header sampo-require-change must be `true` or `false`");
   }
 

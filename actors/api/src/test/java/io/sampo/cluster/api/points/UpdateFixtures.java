@@ -25,8 +25,8 @@ public final class UpdateFixtures {
   }
 
   /** Returns the options of a request that waits and has this header. */
-  public static UpdateOptions withHeader(RequestHeaders.Name name, String value) {
-    var headers = new RequestHeaders(Map.of(name, value));
+  public static UpdateOptions withHeader(String name, String value) {
+    var headers = RequestHeaders.of(Map.of(name, value)::get);
     return UpdateOptions.of(
         WriteOptions.WAIT,
         new RequestContext(

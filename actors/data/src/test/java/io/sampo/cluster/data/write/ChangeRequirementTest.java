@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ChangeRequirementTest {
   private static final UpdateOptions REQUIRED =
-      UpdateFixtures.withHeader(RequestHeaders.Name.REQUIRE_CHANGE, "true");
+      UpdateFixtures.withHeader(RequestHeaders.REQUIRE_CHANGE, "true");
   private static final UpdateRequest BY_FILTER =
       new UpdateRequest.Delete(new PointSelector.Matching(Filter.ALL), null);
   private static final UpdateRequest BY_ID =

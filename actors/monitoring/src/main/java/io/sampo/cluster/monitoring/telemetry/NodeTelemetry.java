@@ -10,6 +10,7 @@ import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.upkeep.QuotaStatus;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -18,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,18 +63,10 @@ public record NodeTelemetry(
     var limit = timeout == null ? DEFAULT_TIMEOUT : timeout;
     CompletionStage<List<CollectionTelemetry>> collections =
         withCollections ? local.collections() : CompletableFuture.completedFuture(List.of());
-    return collections
-        .thenApply(this::view)
-        .toCompletableFuture()
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> fail(failure, limit));
-  }
-
-  private static View fail(Throwable failure, Duration limit) {
-    if (failure instanceof TimeoutException) {
-      throw new RejectedException(new Rejection.Timeout("Telemetry", limit));
-    }
-    throw failure instanceof CompletionException known ? known : new CompletionException(failure);
+    var view = collections.thenApply(this::view).toCompletableFuture();
+    return Futures.explainTimeout(
+        view.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS),
+        () -> new RejectedException(new Rejection.Timeout("Telemetry", limit)));
   }
 
   private View view(List<CollectionTelemetry> collections) {
