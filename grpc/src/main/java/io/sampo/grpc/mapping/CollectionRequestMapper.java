@@ -37,7 +37,7 @@ public final class CollectionRequestMapper {
         ProtoFields.get(create, "on_disk_payload", Boolean.class),
         memory(create.getPayload()),
         ProtoFields.read(create.getHnswConfig(), HnswConfig.class),
-        OptimizersConfigMapper.config(create.getOptimizersConfig()),
+        SettingsMapper.optimizers(create.getOptimizersConfig()),
         ProtoFields.read(create.getWalConfig(), WalConfig.class),
         ProtoFields.get(create, "quantization_config", QuantizationConfig.class),
         ProtoFields.get(create, "strict_mode_config", StrictModeConfig.class),

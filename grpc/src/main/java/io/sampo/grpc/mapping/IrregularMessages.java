@@ -23,12 +23,12 @@ final class IrregularMessages {
       case Points.SearchParams params -> QueryMapper.params(params);
       case Points.LookupLocation lookup -> QueryMapper.lookup(lookup);
       case Points.WithLookup lookup -> AggregationMapper.lookup(lookup);
-      case Collections.QuantizationConfig config -> QuantizationMapper.config(config);
-      case Collections.QuantizationConfigDiff diff -> QuantizationMapper.diff(diff);
+      case Collections.QuantizationConfig config -> SettingsMapper.quantization(config);
+      case Collections.QuantizationConfigDiff diff -> SettingsMapper.quantizationDiff(diff);
       case Collections.BinaryQuantizationQueryEncoding encoding ->
-          QuantizationMapper.queryEncoding(encoding);
-      case Collections.OptimizersConfigDiff config -> OptimizersConfigMapper.config(config);
-      case Collections.StrictModeConfig config -> StrictModeMapper.config(config);
+          SettingsMapper.queryEncoding(encoding);
+      case Collections.OptimizersConfigDiff config -> SettingsMapper.optimizers(config);
+      case Collections.StrictModeConfig config -> SettingsMapper.strictMode(config);
       case Collections.StopwordsSet stopwords -> PayloadIndexMapper.stopwords(stopwords);
       case Collections.StemmingAlgorithm stemmer -> PayloadIndexMapper.stemmer(stemmer);
       default -> ProtoFields.read(message, record);
@@ -38,9 +38,9 @@ final class IrregularMessages {
   static Message write(Record record, Message.Builder builder) {
     return switch (record) {
       case ShardKey key -> ShardKeyMapper.key(key);
-      case QuantizationConfig config -> QuantizationMapper.config(config);
-      case OptimizersConfig config -> OptimizersConfigMapper.config(config);
-      case StrictModeConfig config -> StrictModeMapper.config(config);
+      case QuantizationConfig config -> SettingsMapper.quantization(config);
+      case OptimizersConfig config -> SettingsMapper.optimizers(config);
+      case StrictModeConfig config -> SettingsMapper.strictMode(config);
       default -> ProtoFields.write(record, builder).build();
     };
   }

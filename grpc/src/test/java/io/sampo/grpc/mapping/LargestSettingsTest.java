@@ -15,6 +15,6 @@ class LargestSettingsTest {
     var strict = Collections.StrictModeConfig.newBuilder().setMaxPointsCount(MAX_UINT64).build();
 
     assertThat(ProtoFields.read(hnsw, HnswConfig.class).efConstruct()).isEqualTo(Long.MAX_VALUE);
-    assertThat(StrictModeMapper.config(strict).maxPointsCount()).isEqualTo(Long.MAX_VALUE);
+    assertThat(SettingsMapper.strictMode(strict).maxPointsCount()).isEqualTo(Long.MAX_VALUE);
   }
 }
