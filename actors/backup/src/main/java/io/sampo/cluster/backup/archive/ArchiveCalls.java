@@ -5,8 +5,8 @@ import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.wire.PeerCall;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -119,23 +119,21 @@ public final class ArchiveCalls {
   static final PeerCall<ListArchiving, ArchivingList> LIST_ARCHIVING =
       PeerTasks.call("list_archiving", ListArchiving.class, ArchivingList.class);
 
-  /** Asks whether the peer's store has a chain. */
-  record HasChain(UUID collection, UUID chain) {}
+  record OfCollection(UUID collection) {}
 
-  static final PeerCall<HasChain, Boolean> HAS_CHAIN =
-      PeerTasks.call("has_chain", HasChain.class, Boolean.class);
+  record OfChain(UUID collection, UUID chain) {}
+
+  /** Asks whether the peer's store has a chain. */
+  static final PeerCall<OfChain, Boolean> HAS_CHAIN =
+      PeerTasks.call("has_chain", OfChain.class, Boolean.class);
 
   /** Asks whether the chain that the peer writes has a base. */
-  record HasBase(UUID collection) {}
-
-  static final PeerCall<HasBase, Boolean> HAS_BASE =
-      PeerTasks.call("has_base", HasBase.class, Boolean.class);
+  static final PeerCall<OfCollection, Boolean> HAS_BASE =
+      PeerTasks.call("has_base", OfCollection.class, Boolean.class);
 
   /** Has the archiver examine the collection's files now. */
-  record Inspect(UUID collection) {}
-
-  static final PeerCall<Inspect, Boolean> INSPECT =
-      PeerTasks.call("inspect", Inspect.class, Boolean.class);
+  static final PeerCall<OfCollection, Boolean> INSPECT =
+      PeerTasks.call("inspect", OfCollection.class, Boolean.class);
 
   /**
    * Has the peer archive all acknowledged writes now. The response is false if it is not the
@@ -147,10 +145,8 @@ public final class ArchiveCalls {
       PeerTasks.call("flush", Flush.class, Boolean.class);
 
   /** Deletes a chain and its bases from the peer's store. */
-  record DeleteChain(UUID collection, UUID chain) {}
-
-  static final PeerCall<DeleteChain, Boolean> DELETE_CHAIN =
-      PeerTasks.call("delete_chain", DeleteChain.class, Boolean.class);
+  static final PeerCall<OfChain, Boolean> DELETE_CHAIN =
+      PeerTasks.call("delete_chain", OfChain.class, Boolean.class);
 
   /** Restores a moment of a chain in the peer's store as a new collection. */
   record RestoreMoment(UUID collection, UUID chain, long atMillis, String target) {}
@@ -173,8 +169,6 @@ public final class ArchiveCalls {
    * Has the peer rewrite a replica without its deleted data. The response is false if it has no
    * such replica.
    */
-  record Vacuum(UUID collection, ShardId shard) {}
-
-  static final PeerCall<Vacuum, Boolean> VACUUM =
-      PeerTasks.call("vacuum", Vacuum.class, Boolean.class);
+  static final PeerCall<ReplicaId, Boolean> VACUUM =
+      PeerTasks.call("vacuum", ReplicaId.class, Boolean.class);
 }

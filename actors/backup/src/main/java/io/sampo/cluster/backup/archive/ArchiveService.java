@@ -84,11 +84,7 @@ public final class ArchiveService implements ArchivesApi {
     peers.serve(ArchiveCalls.RESTORE_MOMENT, tasks, moment -> restoreHere(moment, restores));
     peers.serveAction(
         ArchiveCalls.RESTORE_MOMENT_PLAIN, tasks, moment -> restoreHere(moment, restores));
-    peers
-        .client()
-        .serve(
-            ArchiveCalls.VACUUM,
-            replica -> vacuum.apply(new ReplicaId(replica.collection(), replica.shard())));
+    peers.client().serve(ArchiveCalls.VACUUM, vacuum);
   }
 
   private Warnings restoreHere(ArchiveCalls.RestoreMoment moment, RestoreService restores) {
@@ -156,7 +152,7 @@ public final class ArchiveService implements ArchivesApi {
           nameOrId,
           context.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
       for (var range : index.ranges()) {
-        var request = new ArchiveCalls.DeleteChain(range.collection(), range.chain());
+        var request = new ArchiveCalls.OfChain(range.collection(), range.chain());
         peers.await(range.peer(), ArchiveCalls.DELETE_CHAIN, request);
       }
       return true;

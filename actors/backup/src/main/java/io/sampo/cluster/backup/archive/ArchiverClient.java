@@ -103,7 +103,7 @@ public record ArchiverClient(
    * the hour anyway.
    */
   CompletableFuture<Boolean> inspect(UUID collection) {
-    var request = new ArchiveCalls.Inspect(collection);
+    var request = new ArchiveCalls.OfCollection(collection);
     return ask(collection, ArchiveCalls.INSPECT, request, INSPECTION_TIMEOUT)
         .exceptionally(_ -> false);
   }
@@ -157,7 +157,7 @@ public record ArchiverClient(
    * collection takes too long to wait for.
    */
   private boolean awaitBase(UUID collection) {
-    var request = new ArchiveCalls.HasBase(collection);
+    var request = new ArchiveCalls.OfCollection(collection);
     BooleanSupplier hasBase =
         () -> ask(collection, ArchiveCalls.HAS_BASE, request, FIRST_BASE_TIMEOUT).join();
     return peers.scheduler().pollUntil(FIRST_BASE_TIMEOUT, BASE_POLL, hasBase);

@@ -277,7 +277,7 @@ final class Archivers {
     boolean hasMore = false;
     for (var chain : context.repository().chainsOf(collection)) {
       if (chain.peer().equals(context.self())) {
-        var request = new ArchiveCalls.HasChain(collection, chain.id());
+        var request = new ArchiveCalls.OfChain(collection, chain.id());
         var response = context.peers().ask(archiver, ArchiveCalls.HAS_CHAIN, request);
         var isShared = response.handle((has, _) -> Optional.ofNullable(has)).join();
         hasMore |= !isShared.orElse(false);

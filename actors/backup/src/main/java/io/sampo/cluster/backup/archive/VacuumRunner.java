@@ -3,6 +3,7 @@ package io.sampo.cluster.backup.archive;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -125,7 +126,7 @@ final class VacuumRunner {
 
   /** Vacuums one replica, and returns the error if that fails. */
   private Optional<String> vacuum(Replica replica, Set<Replica> done) {
-    var request = new ArchiveCalls.Vacuum(collection, replica.shard());
+    var request = new ReplicaId(collection, replica.shard());
     var reason = "it has no such replica";
     try {
       if (context.peers().await(replica.peer(), ArchiveCalls.VACUUM, request)) {

@@ -68,10 +68,11 @@ final class BackupCalls {
   static final PeerCall<ListBackups, Listing> LIST =
       PeerTasks.call("list", ListBackups.class, Listing.class);
 
-  /** Asks whether the peer's store has the backup, even if it is damaged. */
-  record Has(String backup) {}
+  record OfBackup(String backup) {}
 
-  static final PeerCall<Has, Boolean> HAS = PeerTasks.call("has", Has.class, Boolean.class);
+  /** Asks whether the peer's store has the backup, even if it is damaged. */
+  static final PeerCall<OfBackup, Boolean> HAS =
+      PeerTasks.call("has", OfBackup.class, Boolean.class);
 
   /** Restores a backup from the peer's store. */
   record Restore(
@@ -87,22 +88,16 @@ final class BackupCalls {
       PeerTasks.call("restore", Restore.class, Boolean.class);
 
   /** Verifies a backup in the peer's store. */
-  record Verify(String backup) {}
-
-  static final PeerCall<Verify, VerifiedContent> VERIFY =
-      PeerTasks.call("verify", Verify.class, VerifiedContent.class);
+  static final PeerCall<OfBackup, VerifiedContent> VERIFY =
+      PeerTasks.call("verify", OfBackup.class, VerifiedContent.class);
 
   /** Deletes a backup from the peer's store. */
-  record Delete(String backup) {}
-
-  static final PeerCall<Delete, Boolean> DELETE =
-      PeerTasks.call("delete", Delete.class, Boolean.class);
+  static final PeerCall<OfBackup, Boolean> DELETE =
+      PeerTasks.call("delete", OfBackup.class, Boolean.class);
 
   /** Deletes a backup that is past its retention, unless a restore still needs it. */
-  record Expire(String backup) {}
-
-  static final PeerCall<Expire, Boolean> EXPIRE =
-      PeerTasks.call("expire", Expire.class, Boolean.class);
+  static final PeerCall<OfBackup, Boolean> EXPIRE =
+      PeerTasks.call("expire", OfBackup.class, Boolean.class);
 
   /**
    * Asks which of these backups in the peer's store cannot be restored.

@@ -142,7 +142,7 @@ public final class BackupService implements BackupsApi {
   @Override
   public CompletionStage<Boolean> delete(String backup) {
     Supplier<Boolean> delete =
-        () -> route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup));
+        () -> route(backup, BackupCalls.DELETE, new BackupCalls.OfBackup(backup));
     return run("delete backup " + backup, delete)
         // A drained peer that has returned has a second copy.
         .thenCompose(_ -> context.async(delete).exceptionally(_ -> true));
@@ -201,7 +201,7 @@ public final class BackupService implements BackupsApi {
         "verify backup " + backup,
         () -> {
           var name = resolve(backup, List.of());
-          var read = route(name, BackupCalls.VERIFY, new BackupCalls.Verify(name));
+          var read = route(name, BackupCalls.VERIFY, new BackupCalls.OfBackup(name));
           return new Verification(read.shards(), read.files(), read.sizeBytes());
         });
   }

@@ -296,7 +296,7 @@ public final class LocalBackups {
   private PeerClient.Responses<Boolean> askWhoHas(String backup) {
     return repository.find(backup).isPresent()
         ? new PeerClient.Responses<>(Map.of(peers.self(), true), List.of())
-        : peers.askOthers(BackupCalls.HAS, new BackupCalls.Has(backup));
+        : peers.askOthers(BackupCalls.HAS, new BackupCalls.OfBackup(backup));
   }
 
   <T> CompletionStage<T> exclusively(Supplier<T> work) {

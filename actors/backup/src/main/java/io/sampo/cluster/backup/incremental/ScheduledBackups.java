@@ -86,7 +86,7 @@ public record ScheduledBackups(
     return CompletableFuture.runAsync(
         () -> {
           for (var name : findExpired(stored, newest)) {
-            backups.route(name, BackupCalls.EXPIRE, new BackupCalls.Expire(name));
+            backups.route(name, BackupCalls.EXPIRE, new BackupCalls.OfBackup(name));
           }
         },
         context.shortTasks());
