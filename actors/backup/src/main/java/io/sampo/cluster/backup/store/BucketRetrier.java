@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param pause blocks for a time, and leaves an interrupt set on the thread
  */
 record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
-  /** Their pauses add up to three minutes. */
+  /** Their pauses add up to three minutes, or at least half of that with the S3 client's jitter. */
   static final int MAX_ATTEMPTS = 13;
 
   /** Each attempt of an upload in parts may send the whole file. */

@@ -152,7 +152,7 @@ class S3SnapshotStoreTest {
   void retriesAreBounded() throws IOException {
     try (var server = new ScriptedServer(SLOW_DOWN)) {
       assertThatThrownBy(() -> store(server).write("a", CONTENT)).hasMessageContaining("503");
-      assertThat(server.requests()).hasSize(S3ClientFactory.MAX_ATTEMPTS);
+      assertThat(server.requests()).hasSize(BucketRetrier.MAX_ATTEMPTS);
     }
   }
 

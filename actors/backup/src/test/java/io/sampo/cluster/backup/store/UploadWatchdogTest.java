@@ -113,7 +113,7 @@ class UploadWatchdogTest {
             HttpExecuteRequest.builder()
                 .request(head.build())
                 .contentStreamProvider(UploadWatchdogTest::endless);
-        try (var http = AwsHttpClients.create(connector, timeout)) {
+        try (var http = AwsHttpClient.create(connector, timeout)) {
           yield http.prepareRequest(request.build()).call().httpResponse().statusCode();
         }
       }

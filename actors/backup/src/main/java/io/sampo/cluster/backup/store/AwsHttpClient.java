@@ -11,14 +11,15 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
-/** Adapts an {@link HttpConnector} to the AWS SDK. */
-final class AwsHttpClients {
-
-  private AwsHttpClients() {}
+/**
+ * Adapts an {@link HttpConnector} to the AWS SDK. It sends each request that has a body under an
+ * {@link UploadWatchdog}.
+ */
+record AwsHttpClient(SdkHttpClient client, Duration timeout) implements SdkHttpClient {
 
   /** {@code timeout} is how long a server may neither read nor send. */
   static SdkHttpClient create(HttpConnector connector, Duration timeout) {
-    return new WatchedClient(createUnwatched(new BucketHttp(connector, timeout)), timeout);
+    return new AwsHttpClient(createUnwatched(new BucketHttp(connector, timeout)), timeout);
   }
 
   private static SdkHttpClient createUnwatched(BucketHttp http) {
@@ -42,42 +43,39 @@ final class AwsHttpClients {
     return isFirst ? request.copy(plain -> plain.removeHeader("Expect")) : request;
   }
 
-  /** Sends each request that has a body under an {@link UploadWatchdog}. */
-  private record WatchedClient(SdkHttpClient client, Duration timeout) implements SdkHttpClient {
-    @Override
-    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-      var body = request.contentStreamProvider();
-      if (body.isEmpty()) {
-        return client.prepareRequest(request);
+  @Override
+  public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+    var body = request.contentStreamProvider();
+    if (body.isEmpty()) {
+      return client.prepareRequest(request);
+    }
+    var watchdog = new UploadWatchdog(timeout);
+    var upload =
+        client.prepareRequest(
+            HttpExecuteRequest.builder()
+                .request(expectOnlyInRetries(request.httpRequest()))
+                .contentStreamProvider(() -> watchdog.watch(body.get().newStream()))
+                .build());
+    return new ExecutableHttpRequest() {
+      @Override
+      public HttpExecuteResponse call() throws IOException {
+        return watchdog.run(upload);
       }
-      var watchdog = new UploadWatchdog(timeout);
-      var upload =
-          client.prepareRequest(
-              HttpExecuteRequest.builder()
-                  .request(expectOnlyInRetries(request.httpRequest()))
-                  .contentStreamProvider(() -> watchdog.watch(body.get().newStream()))
-                  .build());
-      return new ExecutableHttpRequest() {
-        @Override
-        public HttpExecuteResponse call() throws IOException {
-          return watchdog.run(upload);
-        }
 
-        @Override
-        public void abort() {
-          upload.abort();
-        }
-      };
-    }
+      @Override
+      public void abort() {
+        upload.abort();
+      }
+    };
+  }
 
-    @Override
-    public String clientName() {
-      return client.clientName();
-    }
+  @Override
+  public String clientName() {
+    return client.clientName();
+  }
 
-    @Override
-    public void close() {
-      client.close();
-    }
+  @Override
+  public void close() {
+    client.close();
   }
 }
