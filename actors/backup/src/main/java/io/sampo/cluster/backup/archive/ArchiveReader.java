@@ -11,7 +11,6 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
@@ -218,12 +217,10 @@ public final class ArchiveReader implements FeedArchive {
   }
 
   private List<FeedOperation> operations(StoredChunk chunk, ShardLog log) {
-    try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
-      return repository.chunks().read(chunk, reserved).sections().stream()
-          .filter(section -> section.log().equals(log))
-          .flatMap(section -> section.operations().stream())
-          .toList();
-    }
+    return repository.chunks().read(chunk).sections().stream()
+        .filter(section -> section.log().equals(log))
+        .flatMap(section -> section.operations().stream())
+        .toList();
   }
 
   /** Finds the first chunk that ends beyond what the reader has, by a binary search. */

@@ -142,15 +142,7 @@ final class ArchiveSource implements RestoreSource {
     var key = CollectionSetting.MIN_IN_SYNC.key();
     lowered.put(key, replicas);
     var changed = config.withMetadata(lowered).withSettingsFrom(Map.of(key, replicas));
-    return new Content(
-        content.name(),
-        changed,
-        content.indexes(),
-        content.keys(),
-        content.shardCount(),
-        content.shards(),
-        false,
-        content.keyProperties());
+    return content.settled(changed, content.shards());
   }
 
   private static Chain requireChain(ArchiveContext context, UUID collection, UUID id) {

@@ -124,6 +124,25 @@ record Chain(
     bases = List.copyOf(bases);
   }
 
+  /** Returns a chain that has no base, retention or session yet. */
+  static Chain empty(UUID collection, UUID id, String name, PeerId peer, long startedMillis) {
+    return new Chain(
+        FORMAT,
+        collection,
+        id,
+        name,
+        peer,
+        0,
+        startedMillis,
+        0,
+        List.of(),
+        null,
+        null,
+        0,
+        null,
+        null);
+  }
+
   /**
    * Returns the chain's timeline. A chain of an earlier release counts as being in the first era,
    * without steps of the clock.

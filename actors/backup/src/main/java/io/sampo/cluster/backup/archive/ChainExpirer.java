@@ -143,21 +143,8 @@ record ChainExpirer(ArchiveContext context) {
   void remove(ArchiveRepository.Descriptor damaged) {
     var collection = damaged.collection();
     remove(
-        new Chain(
-            Chain.FORMAT,
-            collection,
-            damaged.chain(),
-            collection.toString(),
-            context.self(),
-            0,
-            0,
-            0,
-            List.of(),
-            new Chain.End(0, "its descriptor was damaged", null),
-            null,
-            0,
-            null,
-            null));
+        Chain.empty(collection, damaged.chain(), collection.toString(), context.self(), 0)
+            .ended(0, "its descriptor was damaged"));
   }
 
   /**

@@ -162,21 +162,11 @@ final class ChainOpener {
     context.repository().requireRoom(0);
     long now = context.nowMillis();
     var chain =
-        new Chain(
-            Chain.FORMAT,
-            collection,
-            context.ids().get(),
-            entry.name(),
-            context.self(),
-            retention.toSeconds(),
-            now,
-            0,
-            List.of(),
-            null,
-            session,
-            now,
-            incident,
-            nextTimeline(session, now));
+        Chain.empty(collection, context.ids().get(), entry.name(), context.self(), now)
+            .retainedFor(retention)
+            .writtenBy(context.self(), session, now)
+            .after(incident)
+            .with(nextTimeline(session, now));
     var writer = ChainWriter.start(context, definitions, chain, session.term());
     incident = null;
     return new OpenChain(context, writer, chain, isClosed);

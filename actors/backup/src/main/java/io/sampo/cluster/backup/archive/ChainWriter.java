@@ -9,7 +9,6 @@ import io.sampo.cluster.data.feed.Gap;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.Origin;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -220,9 +219,7 @@ final class ChainWriter {
     for (var chunk : chunks) {
       if (chunk.name().completeMillis() >= previousMillis
           && chunk.name().has(ChunkName.OPERATIONS)) {
-        try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-          context.chunks().read(chunk, reserved).sections().forEach(dates::recall);
-        }
+        context.chunks().read(chunk).sections().forEach(dates::recall);
       }
     }
     newest = dates.newest();

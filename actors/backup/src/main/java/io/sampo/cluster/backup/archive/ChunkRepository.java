@@ -148,12 +148,14 @@ final class ChunkRepository {
         .toList();
   }
 
-  /** Reads a chunk, and adds its heap to {@code reserved}. */
-  Chunk read(StoredChunk chunk, Reservation reserved) {
-    return read(List.of(chunk), reserved).getFirst();
+  /** Reads a chunk, and reserves its heap meanwhile. */
+  Chunk read(StoredChunk chunk) {
+    try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
+      return read(List.of(chunk), reserved).getFirst();
+    }
   }
 
-  /** Reads chunks concurrently, and returns them in their order. */
+  /** Reads chunks concurrently, adds their heap to {@code reserved}, and keeps their order. */
   List<Chunk> read(List<StoredChunk> chunks, Reservation reserved) {
     reserved.grow(
         ArchiveRepository.DECODED_FACTOR * chunks.stream().mapToLong(StoredChunk::sizeBytes).sum());

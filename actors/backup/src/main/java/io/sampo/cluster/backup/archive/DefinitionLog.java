@@ -72,15 +72,7 @@ final class DefinitionLog {
           entry.isKeyed()
               ? content.keys().stream().flatMap(key -> key.shards().stream()).toList()
               : IntStream.range(0, content.shardCount()).boxed().toList();
-      return new Content(
-          content.name(),
-          content.config(),
-          content.indexes(),
-          content.keys(),
-          content.shardCount(),
-          shards,
-          false,
-          content.keyProperties());
+      return content.settled(content.config(), shards);
     }
   }
 

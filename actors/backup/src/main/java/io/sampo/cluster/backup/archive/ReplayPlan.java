@@ -4,12 +4,10 @@ import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.ShardLog;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.VectorShape;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -91,19 +89,12 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
 
   private static VectorDrops readDrops(
       ArchiveRepository repository, List<StoredChunk> chunks, long atMillis, Content content) {
-    var drops = new ArrayList<VectorDrops.Drop>();
-    for (var chunk : chunks) {
-      if (chunk.name().has(ChunkName.VECTOR_DROPS)) {
-        try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
-          repository
-              .chunks()
-              .read(chunk, reserved)
-              .vectorDrops()
-              .filter(drop -> drop.time().toEpochMilli() <= atMillis)
-              .forEach(drops::add);
-        }
-      }
-    }
+    var drops =
+        chunks.stream()
+            .filter(chunk -> chunk.name().has(ChunkName.VECTOR_DROPS))
+            .flatMap(chunk -> repository.chunks().read(chunk).vectorDrops())
+            .filter(drop -> drop.time().toEpochMilli() <= atMillis)
+            .toList();
     if (drops.isEmpty()) {
       return VectorDrops.NONE;
     }

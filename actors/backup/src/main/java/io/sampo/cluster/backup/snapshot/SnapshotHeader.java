@@ -139,6 +139,12 @@ public record SnapshotHeader(
           name, config, indexes, keys, shardCount, shards, foreignPoints, properties);
     }
 
+    /** Returns the content with these settings and shards, which store only their own points. */
+    public Content settled(CollectionConfig newConfig, List<Integer> newShards) {
+      return new Content(
+          name, newConfig, indexes, keys, shardCount, newShards, false, keyProperties);
+    }
+
     /** Returns a test for the stored points of a shard that are to be restored. */
     public Predicate<PointId> ownedBy(int shard) {
       if (!foreignPoints) {
