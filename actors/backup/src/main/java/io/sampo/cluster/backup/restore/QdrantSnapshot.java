@@ -131,7 +131,7 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
   }
 
   /** Groups the shards to restore by shard key. Without keys, they are all one group. */
-  List<QdrantShardKeyRestorer> groups(RestorePlan plan) {
+  private List<QdrantShardKeyRestorer> groups(RestorePlan plan) {
     var content = plan.content();
     var shards = data.collections().get(plan.place()).shards();
     var byId = new HashMap<Integer, QdrantShard>();
@@ -153,6 +153,35 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
   public void close() {
     try (memory) {
       data.close();
+    }
+  }
+
+  /**
+   * The snapshot as the source of a restore. Its points are always upserted, and the replicas build
+   * their own indexes.
+   */
+  record Source(RestoreSource.Outline outline, QdrantSnapshot snapshot) implements RestoreSource {
+
+    @Override
+    public void write(RestorePlan plan, int shard, RestoreTarget target) {
+      for (var group : snapshot.groups(plan)) {
+        if (group.startsWith(shard)) {
+          try {
+            long points = group.write(target, plan.content());
+            LOG.info(
+                "Restored {} points from a Qdrant snapshot into collection {}",
+                points,
+                target.entry().name());
+          } catch (BadSnapshotException e) {
+            throw StagedSnapshots.broken(e);
+          }
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      snapshot.close();
     }
   }
 }

@@ -157,7 +157,7 @@ public final class StagedSnapshots {
       try {
         var header = reader.header(scope, context.state());
         reader.validate(RestorePlan.check(scope, header, context.state(), options.overwrites()));
-        return new QdrantSnapshotSource(
+        return new QdrantSnapshot.Source(
             store(id, scope, header, options, archive.toString()).outline(id), reader);
       } catch (BadSnapshotException | RuntimeException e) {
         reader.close();
@@ -248,7 +248,7 @@ public final class StagedSnapshots {
       var archive = contents.qdrantArchive();
       return archive == null
           ? new SampoSnapshotSource(context, contents.outline(id), folder, false)
-          : new QdrantSnapshotSource(
+          : new QdrantSnapshot.Source(
               contents.outline(id),
               QdrantSnapshot.open(Path.of(archive), null, folder, context.memory()));
     } catch (BadSnapshotException e) {
