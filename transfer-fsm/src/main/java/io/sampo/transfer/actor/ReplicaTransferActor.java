@@ -78,13 +78,14 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   }
 
   /**
-   * Returns the stage at which to resume after a failover. If the target is Partial, the data is
-   * already copied, and the transfer resumes at {@code SWITCHING_WRITES}. That stage commits the
-   * target's state again, which brings this peer's catalog up to date. Otherwise the transfer
-   * restarts at its first stage.
+   * Returns the stage at which to resume after a failover. If the method switches writes and the
+   * target is Partial, the data is already copied, and the transfer resumes at {@code
+   * SWITCHING_WRITES}. That stage commits the target's state again, which brings this peer's
+   * catalog up to date. Otherwise the transfer restarts at its first stage.
    */
-  final TransferStage resumeAfterCopy() {
-    return targetState == ReplicaState.PARTIAL
+  @Override
+  TransferStage firstStage() {
+    return targetState == ReplicaState.PARTIAL && stages().contains(TransferStage.SWITCHING_WRITES)
         ? TransferStage.SWITCHING_WRITES
         : stages().getFirst();
   }

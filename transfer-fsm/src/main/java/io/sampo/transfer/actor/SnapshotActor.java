@@ -18,9 +18,4 @@ final class SnapshotActor extends ReplicaTransferActor {
     stage(TransferStage.SWITCHING_WRITES, () -> done(port.enableWrites(transfer)));
     stage(TransferStage.CATCHING_UP, this::catchUp);
   }
-
-  @Override
-  TransferStage firstStage() {
-    return resumeAfterCopy();
-  }
 }

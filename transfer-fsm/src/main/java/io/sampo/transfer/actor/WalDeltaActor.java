@@ -16,9 +16,4 @@ final class WalDeltaActor extends ReplicaTransferActor {
     stage(TransferStage.SWITCHING_WRITES, () -> done(port.enableWrites(transfer)));
     stage(TransferStage.CATCHING_UP, this::catchUp);
   }
-
-  @Override
-  TransferStage firstStage() {
-    return resumeAfterCopy();
-  }
 }
