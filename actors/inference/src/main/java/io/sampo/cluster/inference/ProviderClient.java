@@ -18,20 +18,25 @@ import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Posts JSON to one model server, and turns its failures into errors for clients. It follows no
  * redirect and repeats no call. Errors contain neither the URL nor a key. Thread-safe.
+ *
+ * @param server the server's name in errors
  */
-final class ProviderClient {
+record ProviderClient(
+    ProviderSettings settings,
+    String server,
+    HttpConnector connector,
+    InferenceMetrics metrics,
+    InferenceService.Dependencies dependencies) {
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
   private static final int CHUNK_BYTES = 16 << 10;
 
@@ -43,13 +48,6 @@ final class ProviderClient {
 
   private static final int MAX_ERROR_BYTES = 16 << 10;
   private static final int MAX_ERROR_SHOWN_BYTES = 300;
-
-  private final ProviderSettings settings;
-  private final String server;
-  private final HttpConnector connector;
-  private final InferenceMetrics metrics;
-  private final LongSupplier nanoTime;
-  private final InstantSource clock;
 
   /**
    * One POST request.
@@ -64,24 +62,9 @@ final class ProviderClient {
     }
   }
 
-  /** Creates a client; {@code server} is the server's name in errors. */
-  ProviderClient(
-      ProviderSettings settings,
-      String server,
-      HttpConnector connector,
-      InferenceMetrics metrics,
-      InferenceService.Dependencies dependencies) {
-    this.settings = settings;
-    this.server = server;
-    this.connector = connector;
-    this.metrics = metrics;
-    nanoTime = dependencies.scheduler()::nanoTime;
-    clock = dependencies.clock();
-  }
-
   /** Sends a request and reads its response. Blocks until then, or until it is interrupted. */
   <T> T post(Request request, Reservation memory, Function<JsonNode, T> reader) {
-    long start = nanoTime.getAsLong();
+    long start = dependencies.scheduler().nanoTime();
     var outcome = Outcome.FAILED;
     try (var scratch = ChildMemoryReservation.within(memory)) {
       var result = reader.apply(JsonMappers.PLAIN.readTree(exchange(request, scratch)));
@@ -98,7 +81,7 @@ final class ProviderClient {
       outcome = e.rejection() instanceof Rejection.RateLimited ? Outcome.RATE_LIMITED : outcome;
       throw e;
     } finally {
-      metrics.recordCall(outcome, nanoTime.getAsLong() - start);
+      metrics.recordCall(outcome, dependencies.scheduler().nanoTime() - start);
     }
   }
 
@@ -174,7 +157,10 @@ final class ProviderClient {
       var body =
           in == null ? "" : new String(in.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
       return ProviderError.parse(
-              status, body, connection.getHeaderField(RetryAfter.HEADER), clock.instant())
+              status,
+              body,
+              connection.getHeaderField(RetryAfter.HEADER),
+              dependencies.clock().instant())
           .translate(server, message -> sanitize(message, request));
     }
   }
