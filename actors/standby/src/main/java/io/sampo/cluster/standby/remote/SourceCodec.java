@@ -1,5 +1,7 @@
 package io.sampo.cluster.standby.remote;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
@@ -11,6 +13,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of the messages between sites. Unknown fields are ignored. */
@@ -22,9 +25,21 @@ public final class SourceCodec {
                   .addSerializer(PointId.class, ToStringSerializer.instance)
                   .addDeserializer(PointId.class, new IdDeserializer()));
 
+  private static final ObjectMapper REQUESTS =
+      requiring(UUID.class, String.class, SourceRequest.Known.class);
+
   private record Envelope<R>(@Nullable R result) {}
 
   private SourceCodec() {}
+
+  /** Returns a mapper that fails if a component of one of these types is absent or null. */
+  private static ObjectMapper requiring(Class<?>... types) {
+    var mapper = JSON.copy();
+    for (var type : types) {
+      mapper.configOverride(type).setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.FAIL));
+    }
+    return mapper;
+  }
 
   public static byte[] write(Object message) {
     return JsonMappers.bytes(JSON.writer(), message);
@@ -33,7 +48,7 @@ public final class SourceCodec {
   /** Decodes a request, or rejects it. */
   public static SourceRequest<?> readRequest(byte[] body) {
     try {
-      SourceRequest<?> request = JSON.readValue(body, SourceRequest.class);
+      SourceRequest<?> request = REQUESTS.readValue(body, SourceRequest.class);
       if (request != null) {
         return request;
       }

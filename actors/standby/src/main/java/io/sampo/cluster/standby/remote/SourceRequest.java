@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A standby's request to its source. All are idempotent. The names of the kinds and components are
- * the wire format between sites, which may run different releases.
+ * the wire format between sites, which may run different releases. {@link SourceCodec} rejects one
+ * that lacks a UUID, a text or its {@link Known}.
  *
  * @param <R> the response
  */
@@ -52,18 +53,10 @@ public sealed interface SourceRequest<R> {
   /** Lists the collections and aliases, unless the catalog is still at {@code knownIndex}. */
   record ListCollections(long knownIndex) implements SourceRequest<Listing> {}
 
-  record Describe(UUID collection) implements SourceRequest<Definition> {
-    public Describe {
-      Objects.requireNonNull(collection);
-    }
-  }
+  record Describe(UUID collection) implements SourceRequest<Definition> {}
 
   /** Asks for a cursor at the end of the feed. */
-  record Open(UUID collection) implements SourceRequest<SourceResponse.Head> {
-    public Open {
-      Objects.requireNonNull(collection);
-    }
-  }
+  record Open(UUID collection) implements SourceRequest<SourceResponse.Head> {}
 
   /**
    * What the standby has of a collection.
@@ -71,12 +64,7 @@ public sealed interface SourceRequest<R> {
    * @param index the catalog index that the responding peer must have applied
    * @param definition the {@linkplain Definition#fingerprint fingerprint} of its definition
    */
-  record Known(String cursor, long index, String definition) {
-    public Known {
-      Objects.requireNonNull(cursor);
-      Objects.requireNonNull(definition);
-    }
-  }
+  record Known(String cursor, long index, String definition) {}
 
   /**
    * Reads the next operations, and waits up to {@code waitMillis} while there are none.
@@ -87,7 +75,6 @@ public sealed interface SourceRequest<R> {
   record Read(Known known, long waitMillis, boolean knowsRollbacks)
       implements SourceRequest<SourceResponse.Next> {
     public Read {
-      Objects.requireNonNull(known);
       if (!knowsRollbacks) {
         throw new IllegalArgumentException("the standby is too old");
       }
@@ -97,7 +84,6 @@ public sealed interface SourceRequest<R> {
   record Fetch(Known known, @Nullable ShardKey key, List<PointId> ids)
       implements SourceRequest<SourceResponse.Points> {
     public Fetch {
-      Objects.requireNonNull(known);
       ids = List.copyOf(ids);
       checkPage(ids.size());
     }
@@ -120,7 +106,6 @@ public sealed interface SourceRequest<R> {
       int limit)
       implements SourceRequest<SourceResponse.Points> {
     public Compare {
-      Objects.requireNonNull(known);
       points = List.copyOf(points);
       checkPage(limit);
     }
@@ -139,32 +124,16 @@ public sealed interface SourceRequest<R> {
     }
   }
 
-  record GetDigest(UUID collection) implements SourceRequest<Digest> {
-    public GetDigest {
-      Objects.requireNonNull(collection);
-    }
-  }
+  record GetDigest(UUID collection) implements SourceRequest<Digest> {}
 
   /** Asks for the number of stored points, which is negative while it is not known. */
-  record Count(UUID collection) implements SourceRequest<Long> {
-    public Count {
-      Objects.requireNonNull(collection);
-    }
-  }
+  record Count(UUID collection) implements SourceRequest<Long> {}
 
   /** Asks how far a collection had followed its source when it was promoted. */
-  record GetHistory(UUID collection) implements SourceRequest<SourceResponse.History> {
-    public GetHistory {
-      Objects.requireNonNull(collection);
-    }
-  }
+  record GetHistory(UUID collection) implements SourceRequest<SourceResponse.History> {}
 
   /** Sets {@code sampo_changes} on a collection that lacks it. */
-  record Retain(UUID collection) implements Control<Boolean> {
-    public Retain {
-      Objects.requireNonNull(collection);
-    }
-  }
+  record Retain(UUID collection) implements Control<Boolean> {}
 
   /**
    * Makes the source read-only for a switchover. It responds when its replicas have the same
@@ -182,8 +151,6 @@ public sealed interface SourceRequest<R> {
       List<String> names)
       implements Control<Listing> {
     public Fence {
-      Objects.requireNonNull(switchover);
-      Objects.requireNonNull(link);
       collections = List.copyOf(collections);
       copies = Map.copyOf(copies);
       names = List.copyOf(names);

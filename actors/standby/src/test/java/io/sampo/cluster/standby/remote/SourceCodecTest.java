@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.runtime.JsonMappers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -47,5 +49,32 @@ class SourceCodecTest {
     assertThatThrownBy(
             () -> SourceCodec.readResponse(without("\"keys\":[]", response), Listing.class))
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aRequestWithoutARequiredFieldIsRefused() {
+    var known = new SourceRequest.Known("", 0, "");
+    assertRequired(new SourceRequest.Describe(ID), "", "collection");
+    assertRequired(new SourceRequest.Retain(ID), "", "collection");
+    assertRequired(new SourceRequest.Read(known, 0, true), "/known", "cursor");
+    assertRequired(new SourceRequest.Read(known, 0, true), "/known", "definition");
+    assertRequired(new SourceRequest.Compare(known, null, null, null, List.of(), 1), "", "known");
+    assertRequired(new SourceRequest.Fence(ID, ID, List.of(), Map.of(), List.of()), "", "link");
+    assertRefused(Map.of("kind", "open", "collection", ""));
+  }
+
+  private static void assertRequired(SourceRequest<?> request, String parent, String field) {
+    var message = SourceCodec.write(request);
+    assertThat(SourceCodec.readRequest(message)).isEqualTo(request);
+    var json = JsonMappers.treeOrMissing(message);
+    ((ObjectNode) json.at(parent)).putNull(field);
+    assertRefused(json);
+    ((ObjectNode) json.at(parent)).remove(field);
+    assertRefused(json);
+  }
+
+  private static void assertRefused(Object json) {
+    assertThatThrownBy(() -> SourceCodec.readRequest(SourceCodec.write(json)))
+        .hasMessageContaining("not a request of a standby");
   }
 }
