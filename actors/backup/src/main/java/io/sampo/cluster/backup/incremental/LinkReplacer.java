@@ -1,16 +1,22 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the backups of releases up to 0.5.0 files of their own. Those releases put hard links to
@@ -18,6 +24,26 @@ import java.util.TreeMap;
  * leaves one or the other, and the next start continues. Thread-safe; methods block.
  */
 record LinkReplacer(BackupRepository repository) {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkReplacer.class);
+  private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
+
+  /**
+   * Reports the result of {@link #replaceAll}, and repeats it on {@code tasks} until no link
+   * remains, or that executor has stopped.
+   */
+  void run(Consumer<Map<String, String>> report, Scheduler scheduler, Executor tasks) {
+    try {
+      var remaining = replaceAll();
+      report.accept(remaining);
+      if (remaining.isEmpty()) {
+        return;
+      }
+    } catch (RuntimeException | Error e) {
+      LOG.warn("Cannot check the backups for hard links: {}", e.getMessage());
+    }
+    scheduler.later(RETRY_PAUSE, tasks, () -> run(report, scheduler, tasks));
+  }
+
   /**
    * Replaces the links of all backups, and returns by backup why one remains. A backup or a
    * deletion may run meanwhile.

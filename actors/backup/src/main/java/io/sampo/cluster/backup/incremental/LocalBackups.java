@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class LocalBackups {
   private static final Logger LOG = LoggerFactory.getLogger(LocalBackups.class);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration LINK_RETRY_PAUSE = Duration.ofMinutes(1);
 
   private final BackupContext context;
   private final BackupRepository repository;
@@ -84,20 +83,10 @@ public final class LocalBackups {
 
   /** Starts replacing the hard links of earlier releases, and repeats that while any remain. */
   public void replaceLinks(IssueRegistry issues) {
-    var _ =
-        CompletableFuture.supplyAsync(links::replaceAll, context.fileTasks())
-            .whenComplete((remaining, failure) -> {
-              if (failure == null) {
-                issues.setLinkedBackups(remaining);
-              } else {
-                LOG.warn(
-                    "Cannot check the backups for hard links: {}",
-                    Futures.cause(failure).getMessage());
-              }
-              if (failure != null || !remaining.isEmpty()) {
-                peers.scheduler().later(LINK_RETRY_PAUSE, () -> replaceLinks(issues));
-              }
-            });
+    context
+        .fileTasks()
+        .execute(
+            () -> links.run(issues::setLinkedBackups, context.scheduler(), context.fileTasks()));
   }
 
   /** Starts serving the calls that concern only this peer's store and replicas. */
