@@ -9,7 +9,6 @@ import io.sampo.cluster.backup.incremental.LocalBackups;
 import io.sampo.cluster.backup.incremental.ScheduledBackups;
 import io.sampo.cluster.backup.incremental.StoreCopier;
 import io.sampo.cluster.backup.restore.PeerRestoreClient;
-import io.sampo.cluster.backup.restore.RestoreClient;
 import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
@@ -48,7 +47,6 @@ public final class BackupAssembly {
   private final StagedSnapshots staged;
   private final LocalBackups local;
   private final ArchiveService archives;
-  private final RestoreClient restoreClient;
   private final RestoreService restores;
   private final BackupService backups;
   private final SnapshotService snapshots;
@@ -74,8 +72,7 @@ public final class BackupAssembly {
         new StoreCopier(
             settings.folder().toAbsolutePath().normalize(), context.temporary(), context.peers());
     archives = new ArchiveService(archiveContext(feed, stamped), foundation.archiverClient());
-    restoreClient = new PeerRestoreClient(context, local::find);
-    restores = new RestoreService(context, restoreClient, staged, this::reopen);
+    restores = new RestoreService(context, staged, this::reopen);
     backups = new BackupService(context, local, archives.verifier(), restores);
     var creator = new SnapshotCreator(context, captures);
     snapshots =
@@ -167,7 +164,7 @@ public final class BackupAssembly {
 
   /** Creates the job that drives restores. */
   public CollectionJob newRestoreJob() {
-    return RestoreJob.supervised(restoreClient);
+    return RestoreJob.supervised(new PeerRestoreClient(context, local::find));
   }
 
   /** Creates the runner of the backup schedules. A node has one. */

@@ -10,7 +10,6 @@ import static io.sampo.cluster.peer.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.backup.BackupSchedule;
-import io.sampo.cluster.backup.restore.ForkTask;
 import io.sampo.cluster.backup.restore.RestoreClient;
 import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
@@ -219,11 +218,6 @@ class JobHandoverTest {
       var step = restoreOf(host.catalog().state()).step();
       var next = step.at(RESTORE_STAGES.get(RESTORE_STAGES.indexOf(step.stage()) + 1), 0);
       return commit(new CatalogCommand.AdvanceRestore(collection, since, next, null));
-    }
-
-    @Override
-    public CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task) {
-      throw new AssertionError("no fork runs");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * cluster has halves, its restore therefore merges the files of all replicas, and waits for each.
  */
 record ForkStepRunner(
-    Catalog catalog, RestoreClient client, CollectionEntry entry, RestoreEntry restore) {
+    Catalog catalog, PeerTasks tasks, CollectionEntry entry, RestoreEntry restore) {
   /** Bounds the replicas that a peer pins at once, and the work that a crash repeats. */
   private static final int SHARDS_PER_STEP = 32;
 
@@ -66,7 +67,7 @@ record ForkStepRunner(
   private boolean merges() {
     return restore.fork().orElseThrow().deletion() != 0
         && !entry.config().settings().isLinearizable()
-        && client.members().hasHalves();
+        && tasks.members().hasHalves();
   }
 
   /**
@@ -174,8 +175,10 @@ record ForkStepRunner(
     var unreachable =
         new ForkTask.Result(
             task.shards().keySet().stream().collect(Collectors.toMap(shard -> shard, _ -> error)));
-    return client.members().allows(PeerUse.WORK, peer)
-        ? client.runForkTask(peer, task).exceptionally(_ -> unreachable).toCompletableFuture()
+    return tasks.members().allows(PeerUse.WORK, peer)
+        ? tasks
+            .ask(peer, RestoreCalls.FORK, new RestoreCalls.Fork(task))
+            .exceptionally(_ -> unreachable)
         : CompletableFuture.completedFuture(unreachable);
   }
 

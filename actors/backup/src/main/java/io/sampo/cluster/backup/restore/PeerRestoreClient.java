@@ -39,11 +39,6 @@ public record PeerRestoreClient(
   }
 
   @Override
-  public CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task) {
-    return context.peers().ask(peer, RestoreCalls.FORK, new RestoreCalls.Fork(task));
-  }
-
-  @Override
   public CompletionStage<Boolean> commit(CatalogCommand command) {
     return context.commands().execute(command, null);
   }

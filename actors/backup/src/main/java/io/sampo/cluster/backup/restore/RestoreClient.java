@@ -13,9 +13,6 @@ public interface RestoreClient {
   /** Has a peer run the step that began at catalog index {@code since}, and commit the next. */
   CompletionStage<?> runStep(PeerId peer, UUID collection, long since);
 
-  /** Has a peer fill its replicas of some shards of a fork. */
-  CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task);
-
   /** Finds a live peer that can read the source. */
   CompletionStage<Optional<PeerId>> findPeerWith(RestoreEntry.Source source);
 

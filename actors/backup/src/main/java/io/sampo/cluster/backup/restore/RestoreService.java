@@ -44,7 +44,6 @@ public final class RestoreService {
   private static final Duration WAIT_TIMEOUT = Duration.ofDays(7);
 
   private final BackupContext context;
-  private final RestoreClient client;
   private final Function<RestoreEntry.Job, RestoreSource> reopen;
   private final StagedSnapshots snapshots;
   private final Map<UUID, RestoreSource> sources = new ConcurrentHashMap<>();
@@ -61,11 +60,9 @@ public final class RestoreService {
   /** Creates the service; {@code reopen} opens the source of a job that this peer takes up. */
   public RestoreService(
       BackupContext context,
-      RestoreClient client,
       StagedSnapshots snapshots,
       Function<RestoreEntry.Job, RestoreSource> reopen) {
     this.context = context;
-    this.client = client;
     this.snapshots = snapshots;
     this.reopen = reopen;
   }
@@ -252,7 +249,8 @@ public final class RestoreService {
           .state()
           .collection(collection)
           .ifPresent(entry ->
-              context.commit(new ForkStepRunner(context.catalog(), client, entry, restore).next()));
+              context.commit(
+                  new ForkStepRunner(context.catalog(), context.peers(), entry, restore).next()));
     }
   }
 

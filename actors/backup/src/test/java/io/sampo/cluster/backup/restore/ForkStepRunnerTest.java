@@ -2,13 +2,16 @@ package io.sampo.cluster.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
@@ -32,11 +35,11 @@ class ForkStepRunnerTest {
           new PeerId(1));
 
   /** Ends a step at its first request to a peer. */
-  private static final RestoreClient NO_PEERS =
-      (RestoreClient)
+  private static final ClusterMembershipView NO_PEERS =
+      (ClusterMembershipView)
           Proxy.newProxyInstance(
-              RestoreClient.class.getClassLoader(),
-              new Class<?>[] {RestoreClient.class},
+              ClusterMembershipView.class.getClassLoader(),
+              new Class<?>[] {ClusterMembershipView.class},
               (_, _, _) -> {
                 throw new IllegalStateException("the copying has begun");
               });
@@ -61,7 +64,7 @@ class ForkStepRunnerTest {
     var fork = state.resolve("b").orElseThrow();
     return new ForkStepRunner(
         new Catalog(state, SystemScheduler.INSTANCE),
-        NO_PEERS,
+        new PeerTasks(PeerClient.alone(new PeerId(1)), NO_PEERS, SystemScheduler.INSTANCE),
         fork,
         fork.runningRestore().orElseThrow());
   }
