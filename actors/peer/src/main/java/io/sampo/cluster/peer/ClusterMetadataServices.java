@@ -30,11 +30,11 @@ import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerReshardingClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
+import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.findings.Member;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.placement.operator.DistributedClusterApi;
@@ -300,11 +300,10 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public void serve(
-      DataPlane data, InternalWriteService updates, FeedPeer feed, IssueRegistry issues) {
+  public void serve(DataPlane data, RoutingTable routes, FeedPeer feed, IssueRegistry issues) {
     new PeerRequestHandlers(
             parts, remote, client(parts.self(), parts.executors().gathers()), throttle)
-        .start(data, updates, feed, issues);
+        .start(data, routes, feed, issues);
     var replication = data.replication;
     hasUnsharedWrites = replication.sets()::hasDisabledOthers;
     parts.liveness().onStall(ownThread("sampo-resume"), replication.caughtUp()::markAllStale);

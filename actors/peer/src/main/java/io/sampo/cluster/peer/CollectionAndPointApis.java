@@ -36,7 +36,6 @@ import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.data.write.RepetitionFinder;
 import io.sampo.cluster.data.write.ShardUpdateDispatcher;
 import io.sampo.cluster.data.write.StampedWriter;
@@ -60,7 +59,6 @@ record CollectionAndPointApis(
     DeletionService deletions,
     PointsApi points,
     PointsApi internalPoints,
-    InternalWriteService updates,
     RestoredPointWriter restoration,
     StampedWriter stamped,
     Admission admission) {
@@ -99,12 +97,12 @@ record CollectionAndPointApis(
                 scheduler));
     replicas.onClosed(routes::evictIdle);
     var infos = new CollectionInfoCollector(self, replicas, others, peers, executors.management());
-    var updates = new InternalWriteService(routes, replicas);
     var mover =
         new ReshardingPointMigrator(
             catalog,
             new ReplicaPointStreamer(replicas, settings.nanoTime(), executors.reads()),
-            updates,
+            routes,
+            replicas,
             settings.nanoTime());
     var ofCollections =
         new CatalogBackedCollectionsApi.Dependencies(
@@ -186,7 +184,6 @@ record CollectionAndPointApis(
         deletions,
         new AdmittingPointsApi(points, catalog, admission, repetitions, permits),
         points,
-        updates,
         new RestoredPointWriter(collections, routes, scheduler),
         new StampedWriter(catalog, routes),
         admission);

@@ -95,7 +95,7 @@ public final class LocalNode {
 
   /** Starts serving other peers, then the control plane with the supervisors of the jobs. */
   private LocalNode startAsPeer() {
-    parts.services.serve(parts.data, parts.apis.updates(), parts.localFeed, parts.upkeep.issues());
+    parts.services.serve(parts.data, parts.apis.routes(), parts.localFeed, parts.upkeep.issues());
     parts.findings.start();
     parts.services.start(
         new CollectionSupervisor.Dependencies(

@@ -10,11 +10,11 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.findings.Member;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.raft.RaftGroup;
@@ -67,8 +67,7 @@ interface MetadataServices {
    *
    * @param issues receives reports of diverged replicas
    */
-  default void serve(
-      DataPlane data, InternalWriteService updates, FeedPeer feed, IssueRegistry issues) {}
+  default void serve(DataPlane data, RoutingTable routes, FeedPeer feed, IssueRegistry issues) {}
 
   /** Starts serving this peer's quota usage and returns a function that polls all peers. */
   default Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(

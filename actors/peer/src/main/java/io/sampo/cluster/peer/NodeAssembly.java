@@ -147,7 +147,7 @@ final class NodeAssembly {
             catalog,
             data.registry,
             new WalOperationReader(system),
-            apis.updates()::awaitCommitted,
+            id -> apis.routes().router(id).awaitCommitted(),
             settings.scheduler(),
             executors.gathers());
     feed = newFeed(foundation.archiveReader());

@@ -6,10 +6,10 @@ import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.server.ReplicationServer;
 import io.sampo.cluster.data.remote.server.ShardServer;
+import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
@@ -37,8 +37,7 @@ record PeerRequestHandlers(
   private static final int THREADS_PER_STREAM = 4;
 
   /** Registers all request handlers and starts anti-entropy. */
-  void start(
-      DataPlane data, InternalWriteService updates, FeedPeer localFeed, IssueRegistry issues) {
+  void start(DataPlane data, RoutingTable routes, FeedPeer localFeed, IssueRegistry issues) {
     var network = parts.network();
     var catalog = parts.metadata().catalog();
     var settings = parts.settings();
@@ -74,9 +73,9 @@ record PeerRequestHandlers(
                 frozen,
                 fileCopy,
                 new FilteredPointSender(feed, others::merge),
-                new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
+                new ReshardingPointMigrator(catalog, feed, routes, replicas, nanoTime),
                 data.moves),
-            updates,
+            routes,
             localFeed,
             executors.reads(),
             executors.management(),

@@ -23,7 +23,6 @@ import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
 import io.sampo.cluster.data.routing.write.RouterDependencies;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.data.write.ShardUpdateDispatcher;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
@@ -214,15 +213,14 @@ final class SimulatedPeerProcess {
   }
 
   private SimulatedShardServer end() {
-    var updates = new InternalWriteService(routes, registry);
     var feed = new ReplicaPointStreamer(registry, process::nanoTime, process);
-    var mover = new ReshardingPointMigrator(catalog, feed, updates, process::nanoTime);
+    var mover = new ReshardingPointMigrator(catalog, feed, routes, registry, process::nanoTime);
     return new SimulatedShardServer(
         registry,
         catalog,
         replication,
         process,
-        updates,
+        routes,
         mover,
         this::takeFiles,
         !lacks(SafetyMechanism.JOIN));

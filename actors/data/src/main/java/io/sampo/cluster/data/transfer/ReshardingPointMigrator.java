@@ -7,12 +7,18 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.codec.ReceiptCodec;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -37,41 +43,23 @@ public final class ReshardingPointMigrator {
 
   private final Catalog catalog;
   private final ReplicaPointStreamer feed;
-  private final Shards client;
+  private final RoutingTable routes;
+  private final ReplicaRegistry replicas;
   private final LongSupplier nanoTime;
 
   /** The rings used last. Building them for each of many sources would delay the handover. */
   private volatile Optional<ReshardingHashRings> cachedRings = Optional.empty();
 
-  /** The replicated writes that a migration needs. */
-  public interface Shards {
-    /**
-     * Merges point states into a shard, and completes when its replicas have accepted them.
-     *
-     * @param resharding id of the resharding that must still be running; ignored for deletions
-     * @param lastDrop see {@link ReplicaPointStreamer#lastDrop}
-     */
-    CompletionStage<Void> merge(
-        ReplicaId shard, long resharding, List<ReplicatedPoint> points, long lastDrop);
-
-    /** Copies the receipts of a local replica, so that its writes do not run again elsewhere. */
-    CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets);
-
-    /** Completes when no operation of the local replica can be discarded any more. */
-    CompletionStage<Void> awaitCommitted(ReplicaId shard);
-
-    /**
-     * Completes when a linearizable shard's leader has applied catalog entry {@code index}, and all
-     * its earlier writes have ended.
-     */
-    CompletionStage<?> fence(ReplicaId shard, long index);
-  }
-
   public ReshardingPointMigrator(
-      Catalog catalog, ReplicaPointStreamer feed, Shards client, LongSupplier nanoTime) {
+      Catalog catalog,
+      ReplicaPointStreamer feed,
+      RoutingTable routes,
+      ReplicaRegistry replicas,
+      LongSupplier nanoTime) {
     this.catalog = catalog;
     this.feed = feed;
-    this.client = client;
+    this.routes = routes;
+    this.replicas = replicas;
     this.nanoTime = nanoTime;
   }
 
@@ -87,9 +75,10 @@ public final class ReshardingPointMigrator {
             .filter(found -> found.change().number() == resharding)
             .orElseThrow(() -> RejectedException.precondition("the resharding is not running"));
     boolean handsOver = division.change().stage() == ReshardingStage.HANDING_OVER;
+    // The barrier ends when the leader has applied the handover, and its earlier writes have ended.
     CompletionStage<?> fenced =
         handsOver && entry(source).config().settings().isLinearizable()
-            ? client.fence(source, division.change().since())
+            ? write(source, new ShardWriteRequest.Barrier(division.change().since()))
             : CompletableFuture.completedFuture(null);
     return fenced
         .thenCompose(_ -> feed.lastDrop(source))
@@ -100,8 +89,7 @@ public final class ReshardingPointMigrator {
                 division.leaving(source.shard()),
                 division.targetShards().size(),
                 states ->
-                    client
-                        .awaitCommitted(source)
+                    awaitCommitted(source)
                         .thenCompose(_ -> migrate(source, division, states, lastDrop))))
         .thenCompose(done ->
             done && handsOver
@@ -115,19 +103,36 @@ public final class ReshardingPointMigrator {
             .map(shard -> new ReplicaId(source.collection(), shard))
             .toList();
     // This also shows that the source was still in sync, and so has not missed a write.
-    return client
-        .awaitCommitted(source)
-        .thenCompose(_ -> client.copyReceipts(source, targets))
+    return awaitCommitted(source)
+        .thenCompose(_ -> copyReceipts(source, targets))
         .thenCompose(_ ->
             entry(source).config().optimizers().hidesUnindexed()
                 ? reveal(targets, division.change().number())
                 : CompletableFuture.completedFuture(null));
   }
 
+  /** Copies the receipts of a local replica, so that its writes do not run again elsewhere. */
+  private CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets) {
+    return replicas
+        .find(source)
+        .orElseThrow(
+            () -> new RejectedException(Rejection.Precondition.noLocalReplica(source.shard())))
+        .log()
+        .fsmState()
+        .thenCompose(state -> {
+          var receipts = state.receipts().toList();
+          if (receipts.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          var copy = new ShardWriteRequest.Receipts(ReceiptCodec.write(receipts));
+          return awaitCommitted(source)
+              .thenCompose(_ -> Futures.all(targets.stream().map(target -> write(target, copy))));
+        });
+  }
+
   /** Sends a merge of no points, at which replicas show the copies that are not indexed yet. */
   private CompletionStage<Void> reveal(List<ReplicaId> targets, long resharding) {
-    return Futures.all(
-        targets.stream().map(target -> client.merge(target, resharding, List.of(), 0)));
+    return Futures.all(targets.stream().map(target -> merge(target, resharding, List.of(), 0)));
   }
 
   private Optional<ReshardingHashRings> rings(CollectionEntry entry) {
@@ -152,7 +157,7 @@ public final class ReshardingPointMigrator {
     return Futures.all(
         byShard.entrySet().stream()
             .map(part ->
-                client.merge(
+                merge(
                     new ReplicaId(source.collection(), part.getKey()),
                     number,
                     part.getValue(),
@@ -228,14 +233,35 @@ public final class ReshardingPointMigrator {
         // restarts from the first id, so stopping before a deletion would make no progress.
         return forget(last);
       }
-      return client
-          .merge(shard, 0, marks, 0)
+      return merge(shard, 0, marks, 0)
           .thenCompose(_ -> feed.rest(startNanos))
           .thenCompose(_ ->
               nanoTime.getAsLong() - untilNanos < 0
                   ? forget(last)
                   : CompletableFuture.completedFuture(false));
     }
+  }
+
+  /**
+   * Merges point states into a shard, and completes when its replicas have accepted them.
+   *
+   * @param resharding id of the resharding that must still be running; ignored for deletions
+   * @param lastDrop see {@link ReplicaPointStreamer#lastDrop}
+   */
+  private CompletionStage<?> merge(
+      ReplicaId shard, long resharding, List<ReplicatedPoint> points, long lastDrop) {
+    return write(
+        shard,
+        new ShardWriteRequest.Moved(resharding, points, lastDrop > resharding ? lastDrop : 0));
+  }
+
+  private CompletionStage<?> write(ReplicaId shard, ShardWriteRequest write) {
+    return routes.router(shard).write(write, WriteOptions.WAIT);
+  }
+
+  /** Completes when no operation of the local replica can be discarded any more. */
+  private CompletionStage<Void> awaitCommitted(ReplicaId shard) {
+    return routes.router(shard).awaitCommitted();
   }
 
   private CollectionEntry entry(ReplicaId shard) {

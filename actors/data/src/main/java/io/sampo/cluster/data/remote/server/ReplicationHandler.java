@@ -5,8 +5,10 @@ import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.SchemaProgress;
-import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
@@ -31,7 +33,7 @@ record ReplicationHandler(
     LocalReplicaLookup replicas,
     Catalog catalog,
     ReplicationComponents replication,
-    InternalWriteService updates) {
+    RoutingTable routes) {
   CompletionStage<ShardResponse> handle(
       ReplicaId id, ReplicationRequest<?> request, Duration timeout, ProfileStep step) {
     return switch (request) {
@@ -99,8 +101,21 @@ record ReplicationHandler(
             request.await(),
             request.ordering(),
             timeout == null ? null : Duration.ofMillis(timeout));
-    return updates.write(
+    return write(
         id, request.write(), options.within(step), Optional.ofNullable(request.handover()));
+  }
+
+  /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
+  CompletionStage<UpdateResult> write(
+      ReplicaId id, ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
+    if (!(write instanceof ShardWriteRequest.Points)) {
+      return routes.router(id).write(write, options, handover);
+    }
+    return replicas
+        .registry()
+        .backlog()
+        .admit(id.collection(), options.timeout())
+        .thenCompose(_ -> routes.router(id).write(write, options, handover));
   }
 
   /** A Partial replica must be open, because the resharding activates it next. */

@@ -15,10 +15,10 @@ import io.sampo.cluster.data.remote.codec.RequestLane;
 import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
@@ -93,7 +93,7 @@ public final class ShardServer {
       Catalog catalog,
       ReplicationComponents replication,
       TransferServices moves,
-      InternalWriteService updates,
+      RoutingTable routes,
       FeedPeer feed,
       Executor reads,
       Executor management,
@@ -104,7 +104,7 @@ public final class ShardServer {
         new LeasedViews<ReadHandler.View>(MAX_LEASES, scheduler, ReadHandler.View::release);
     self = replication.sets().self();
     readHandler = new ReadHandler(served, leases, reads);
-    replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
+    replicationHandler = new ReplicationHandler(served, catalog, replication, routes);
     transferHandler = new TransferHandler(served, moves);
     feedHandler = new FeedHandler(feed, self);
     migrations = moves.executor();

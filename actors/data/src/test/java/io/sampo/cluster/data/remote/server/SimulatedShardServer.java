@@ -11,10 +11,10 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -49,7 +49,6 @@ public final class SimulatedShardServer {
   private final ReplicationServer copies;
   private final Files files;
   private final Scheduler process;
-  private final InternalWriteService updates;
   private final ReshardingPointMigrator mover;
 
   public SimulatedShardServer(
@@ -57,15 +56,14 @@ public final class SimulatedShardServer {
       Catalog catalog,
       ReplicationComponents replication,
       Scheduler process,
-      InternalWriteService updates,
+      RoutingTable routes,
       ReshardingPointMigrator mover,
       Files files,
       boolean joinsPoints) {
     this.joinsPoints = joinsPoints;
-    this.updates = updates;
     this.mover = mover;
     this.served = new LocalReplicaLookup(replicas, process, process);
-    this.replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
+    this.replicationHandler = new ReplicationHandler(served, catalog, replication, routes);
     this.copies = new ReplicationServer(replicas, replication, process, process);
     this.replicas = replicas;
     this.process = process;
@@ -123,7 +121,7 @@ public final class SimulatedShardServer {
   public CompletionStage<UpdateResult> write(
       ReplicaId id, ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
     return CompletableFuture.completedFuture(write)
-        .thenComposeAsync(it -> updates.write(id, it, options, handover), process);
+        .thenComposeAsync(it -> replicationHandler.write(id, it, options, handover), process);
   }
 
   public ReplicationBatchResults take(ReplicationCodec.Batch batch) {
