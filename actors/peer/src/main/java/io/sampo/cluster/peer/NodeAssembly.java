@@ -30,7 +30,6 @@ import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
-import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.KeptFiles;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
@@ -205,7 +204,7 @@ final class NodeAssembly {
             settings.get(StorageKeys.QUOTA_MEMORY_PERCENT).orElse(null),
             settings.get(StorageKeys.QUOTA_DISK_PERCENT).orElse(null),
             settings.get(StorageKeys.QUOTA_MARGIN_PERCENT).orElse(null)),
-        new CatalogQuotaStore(catalog, commands),
+        () -> catalog.state().keys(),
         settings.usage(),
         settings.nanoTime());
   }

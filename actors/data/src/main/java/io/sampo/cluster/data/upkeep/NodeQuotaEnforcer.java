@@ -5,14 +5,16 @@ import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.upkeep.ResourceQuotaState.Resource;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.commons.io.function.Uncheck;
@@ -30,7 +32,7 @@ public final class NodeQuotaEnforcer {
   private static final int DEFAULT_MARGIN_PERCENT = 5;
 
   private final QuotaConfig initial;
-  private final Store store;
+  private final Supplier<Map<String, String>> keys;
   private final Supplier<ResourceUsage> meter;
   private final LongSupplier nanoTime;
 
@@ -41,28 +43,26 @@ public final class NodeQuotaEnforcer {
   private ResourceQuotaState memory = new ResourceQuotaState(Resource.MEMORY, false);
   private ResourceQuotaState disk = new ResourceQuotaState(Resource.DISK, false);
 
-  /** Persists the quota configuration as JSON. */
-  public interface Store {
-    /** Returns the stored configuration, if any. */
-    Optional<String> read();
-
-    /** Stores the configuration and completes once this node has applied it. */
-    CompletionStage<Boolean> write(String json);
-  }
-
-  /** Creates the enforcer, which uses {@code initial} until a configuration is stored. */
+  /**
+   * Creates the enforcer, which uses {@code initial} until a configuration is stored.
+   *
+   * @param keys returns the keys of the cluster's metadata
+   */
   public NodeQuotaEnforcer(
-      QuotaConfig initial, Store store, Supplier<ResourceUsage> meter, LongSupplier nanoTime) {
+      QuotaConfig initial,
+      Supplier<Map<String, String>> keys,
+      Supplier<ResourceUsage> meter,
+      LongSupplier nanoTime) {
     this.initial = initial;
     this.parsed = initial;
-    this.store = store;
+    this.keys = keys;
     this.meter = meter;
     this.nanoTime = nanoTime;
   }
 
   /** Parses each stored value once, so that an invalid one is not logged for every write. */
   synchronized QuotaConfig config() {
-    var stored = store.read();
+    var stored = Optional.ofNullable(keys.get().get(CatalogState.QUOTAS_KEY));
     if (!stored.equals(parsedText)) {
       parsed = stored.flatMap(NodeQuotaEnforcer::parse).orElse(initial);
       parsedText = stored;
@@ -105,9 +105,10 @@ public final class NodeQuotaEnforcer {
     return config.enabled() && limit != null ? limit - Math.max(1, margin(config)) : 100;
   }
 
-  /** Replaces the quota configuration on all nodes. */
-  public CompletionStage<Boolean> change(QuotaConfig config) {
-    return store.write(Uncheck.get(() -> JsonMappers.PLAIN.writeValueAsString(config)));
+  /** Returns the command that replaces the quota configuration on all nodes. */
+  static CatalogCommand.SetKey change(QuotaConfig config) {
+    var json = Uncheck.get(() -> JsonMappers.PLAIN.writeValueAsString(config));
+    return new CatalogCommand.SetKey(CatalogState.QUOTAS_KEY, json);
   }
 
   /** Returns the quota configuration and this node's current usage. */
@@ -162,10 +163,7 @@ public final class NodeQuotaEnforcer {
    * ofCollection} is that limit, in percent.
    */
   public void check(Optional<Long> ofCollection) {
-    rejection(ofCollection.orElse(null))
-        .ifPresent(rejection -> {
-          throw new RejectedException(rejection);
-        });
+    RejectedException.throwIfPresent(rejection(ofCollection.orElse(null)));
   }
 
   private ResourceUsage refreshState(QuotaConfig config) {

@@ -46,6 +46,6 @@ public record QuotaAndIssueServices(
 
   @Override
   public CompletionStage<Boolean> setQuotas(QuotaConfig config) {
-    return quotas.change(config);
+    return commands.execute(NodeQuotaEnforcer.change(config), null);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,20 +29,15 @@ class NodeQuotaEnforcerTest {
   private final NodeQuotaEnforcer quotas =
       new NodeQuotaEnforcer(
           new QuotaConfig(true, null, 90, null),
-          new NodeQuotaEnforcer.Store() {
-            @Override
-            public Optional<String> read() {
-              return Optional.ofNullable(kept);
-            }
-
-            @Override
-            public CompletionStage<Boolean> write(String json) {
-              kept = json;
-              return CompletableFuture.completedStage(true);
-            }
-          },
+          () -> kept == null ? Map.of() : Map.of(CatalogState.QUOTAS_KEY, kept),
           () -> new ResourceUsage(OptionalInt.of(memory), OptionalInt.of(disk)),
           () -> now);
+
+  private void store(QuotaConfig config) {
+    var command = NodeQuotaEnforcer.change(config);
+    assertThat(command.key()).isEqualTo(CatalogState.QUOTAS_KEY);
+    kept = command.json();
+  }
 
   private Optional<String> rejectionAt(int diskPercent) {
     disk = diskPercent;
@@ -67,7 +62,7 @@ class NodeQuotaEnforcerTest {
   @Test
   void newLimitsReplaceThoseOfTheStart() {
     assertThat(rejectionAt(95)).isPresent();
-    quotas.change(new QuotaConfig(true, 50, null, 0));
+    store(new QuotaConfig(true, 50, null, 0));
     assertThat(kept)
         .isEqualTo(
             "{\"enabled\":true,\"max_resident_memory_percent\":50,\"release_margin_percent\":0}");
@@ -92,13 +87,13 @@ class NodeQuotaEnforcerTest {
       assertThat(rejectionAt(10)).as(json).isEmpty();
       assertThat(rejectionAt(95)).as(json).isPresent();
     }
-    quotas.change(QuotaConfig.NONE);
+    store(QuotaConfig.NONE);
     assertThat(rejectionAt(95)).isEmpty();
   }
 
   @Test
   void aCollectionMayHaveALimitOfItsOwn() {
-    quotas.change(QuotaConfig.NONE);
+    store(QuotaConfig.NONE);
     memory = 30;
     assertThat(quotas.rejection(31L)).isEmpty();
     assertThat(quotas.rejection(30L).orElseThrow().text()).contains("strict mode config");

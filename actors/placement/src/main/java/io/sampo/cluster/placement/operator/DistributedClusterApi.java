@@ -24,7 +24,6 @@ import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.Futures;
@@ -136,7 +135,7 @@ public record DistributedClusterApi(
   }
 
   private boolean isInternal(String key) {
-    return key.equals(CatalogQuotaStore.KEY)
+    return key.equals(CatalogState.QUOTAS_KEY)
         || BalancerState.isOwn(key)
         || StandbyKey.isOwn(key)
         || VolumeRules.isOwn(key)
