@@ -1,12 +1,6 @@
 package io.sampo.cluster.data.admission;
 
 import io.sampo.cluster.api.changes.ChangesApi;
-import io.sampo.cluster.api.points.FacetRequest;
-import io.sampo.cluster.api.points.GroupRequest;
-import io.sampo.cluster.api.points.MatrixRequest;
-import io.sampo.cluster.api.points.PointRead;
-import io.sampo.cluster.api.points.QueryBatchRequest;
-import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.storage.model.UpdateResult;
@@ -20,16 +14,7 @@ public final class StrictModeStep implements AdmissionStep {
     var strict = read.strict();
     if (strict != null) {
       strict.check(read.options());
-      switch (read.request()) {
-        case PointRead.Retrieve _ -> {}
-        case PointRead.Scroll scroll -> strict.check(scroll);
-        case PointRead.Count count -> strict.check(count);
-        case FacetRequest facet -> strict.check(facet);
-        case MatrixRequest matrix -> strict.check(matrix);
-        case QueryRequest query -> strict.check(query);
-        case GroupRequest groups -> strict.check(groups);
-        case QueryBatchRequest batch -> strict.checkBatch(batch.queries());
-      }
+      strict.check(read.request());
     }
     return next.read(read);
   }

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.strict;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
+import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
@@ -15,13 +16,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces strict mode's limits on filters: their size and the payload indexes that they require.
+ * Enforces strict mode's limits on the size of filters, and on the payload indexes that filters and
+ * formulas require.
  *
  * @param indexes the payload indexes by field path, without a trailing {@code []}
  */
 record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> indexes) {
   private static final String OTHER_FILTER =
       "Create an index for this key or use a different filter.";
+  private static final String OTHER_FORMULA =
+      "Create an index for this key or use a different formula expression.";
+  private static final String SCORE = "$score";
 
   static FilterLimits of(StrictModeConfig limits, Map<String, FieldSchema> indexes) {
     var byField = new HashMap<JsonPath, List<FieldSchema>>();
@@ -111,18 +116,47 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     };
   }
 
-  /**
-   * Rejects a condition in a score formula if its field has no suitable payload index. {@code help}
-   * is added to the error message.
-   */
-  void need(Condition condition, String help) {
-    leaves(condition, null, leaf -> missing(leaf, (key, need) -> reject(key, need, help)));
+  /** Rejects a score formula that uses a field without a suitable payload index. */
+  void checkIndexes(Expression formula) {
+    switch (formula) {
+      case Expression.Constant _, Expression.Datetime _ -> {}
+      case Expression.Variable(var name) -> {
+        if (!name.startsWith(SCORE)) {
+          JsonPath.parse(name).ifPresent(path -> need(path, PayloadIndexRequirement.VARIABLE));
+        }
+      }
+      case Expression.Test(var condition) ->
+          leaves(
+              condition,
+              null,
+              leaf -> missing(leaf, (key, need) -> reject(key, need, OTHER_FORMULA)));
+      case Expression.GeoDistance(_, var to) -> need(to, PayloadIndexRequirement.GEO);
+      case Expression.DatetimeKey(var key) -> need(key, PayloadIndexRequirement.DATETIME);
+      case Expression.Apply(_, var argument) -> checkIndexes(argument);
+      case Expression.Decay decay -> {
+        checkIndexes(decay.x());
+        if (decay.target() != null) {
+          checkIndexes(decay.target());
+        }
+      }
+      case Expression.Mult(var factors) -> factors.forEach(this::checkIndexes);
+      case Expression.Sum(var terms) -> terms.forEach(this::checkIndexes);
+      case Expression.Max(var operands) -> operands.forEach(this::checkIndexes);
+      case Expression.Min(var operands) -> operands.forEach(this::checkIndexes);
+      case Expression.Div(var left, var right, _) -> {
+        checkIndexes(left);
+        checkIndexes(right);
+      }
+      case Expression.Pow(var base, var exponent) -> {
+        checkIndexes(base);
+        checkIndexes(exponent);
+      }
+    }
   }
 
-  /** Rejects the request unless the field has one of the required indexes. */
-  void need(JsonPath key, PayloadIndexRequirement need, String help) {
+  private void need(JsonPath key, PayloadIndexRequirement need) {
     if (!has(key, need)) {
-      reject(key, need, help);
+      reject(key, need, OTHER_FORMULA);
     }
   }
 

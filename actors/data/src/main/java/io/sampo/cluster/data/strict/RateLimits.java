@@ -38,17 +38,14 @@ public final class RateLimits {
       return;
     }
     long now = nanoTime.getAsLong();
-    buckets
-        .compute(
+    var bucket =
+        buckets.compute(
             collection,
-            (_, bucket) ->
-                bucket != null && bucket.perMinute() == perMinute
-                    ? bucket
-                    : new TokenBucket(kind, perMinute, now))
-        .take(cost, now)
-        .ifPresent(rejection -> {
-          throw new RejectedException(rejection);
-        });
+            (_, known) ->
+                known != null && known.perMinute() == perMinute
+                    ? known
+                    : new TokenBucket(kind, perMinute, now));
+    RejectedException.throwIfPresent(bucket.take(cost, now));
   }
 
   /** Evicts the buckets of a deleted collection. */

@@ -5,10 +5,10 @@ import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.MatrixRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
@@ -23,7 +23,6 @@ import io.sampo.storage.schema.StrictModeConfig;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StrictMode {
   private static final double MEBIBYTE = 1 << 20;
-  private static final String OTHER_FORMULA =
-      "Create an index for this key or use a different formula expression.";
 
   private final CollectionConfig config;
   private final StrictModeConfig limits;
@@ -91,13 +88,34 @@ public final class StrictMode {
     }
   }
 
-  /** Rejects a scroll whose filter or explicit limit violates strict mode. */
-  public void check(PointRead.Scroll scroll) {
-    if (scroll.givenLimit() != null) {
-      atMost(limits.maxQueryLimit(), scroll.givenLimit(), "limit");
+  public void check(PointRead<?> request) {
+    switch (request) {
+      case PointRead.Retrieve _ -> {}
+      case PointRead.Scroll scroll -> {
+        if (scroll.givenLimit() != null) {
+          atMost(limits.maxQueryLimit(), scroll.givenLimit(), "limit");
+        }
+        readTopLevel(scroll.filter());
+      }
+      case PointRead.Count count -> {
+        exact(count.exact());
+        readTopLevel(count.filter());
+      }
+      case FacetRequest facet -> {
+        atMost(limits.maxQueryLimit(), facet.limit(), "limit");
+        readTopLevel(facet.filter());
+      }
+      case MatrixRequest matrix -> {
+        atMost(limits.maxQueryLimit(), (long) matrix.sample() * matrix.limit(), "limit");
+        readTopLevel(matrix.filter());
+      }
+      case QueryRequest query -> check(query, query.limit());
+      case GroupRequest groups -> checkGroups(groups);
+      case QueryBatchRequest batch -> {
+        atMost(limits.searchMaxBatchsize(), batch.queries().size(), "search batch size");
+        batch.queries().forEach(this::check);
+      }
     }
-    read(scroll.filter());
-    filters.checkTenant(scroll.filter());
   }
 
   /** Returns the size of a page of changes. It rejects an explicit limit, and lowers a default. */
@@ -115,29 +133,7 @@ public final class StrictMode {
     return max == null || wait.toSeconds() <= max ? wait : Duration.ofSeconds(max);
   }
 
-  public void check(PointRead.Count count) {
-    exact(count.exact());
-    read(count.filter());
-    filters.checkTenant(count.filter());
-  }
-
-  public void check(FacetRequest facet) {
-    atMost(limits.maxQueryLimit(), facet.limit(), "limit");
-    read(facet.filter());
-    filters.checkTenant(facet.filter());
-  }
-
-  public void check(MatrixRequest matrix) {
-    atMost(limits.maxQueryLimit(), (long) matrix.sample() * matrix.limit(), "limit");
-    read(matrix.filter());
-    filters.checkTenant(matrix.filter());
-  }
-
-  public void check(QueryRequest query) {
-    check(query, query.limit());
-  }
-
-  public void check(GroupRequest groups) {
+  private void checkGroups(GroupRequest groups) {
     var key = groups.groupBy();
     if (Boolean.FALSE.equals(limits.unindexedFilteringRetrieve())
         && !filters.has(key, PayloadIndexRequirement.MATCH)) {
@@ -146,12 +142,6 @@ public final class StrictMode {
           "Create an index supporting `match` for this key.");
     }
     check(groups.query(), (long) groups.query().limit() * groups.groupSize());
-  }
-
-  /** Rejects a batch that is too large, or in which a query violates strict mode. */
-  public void checkBatch(List<QueryRequest> queries) {
-    atMost(limits.searchMaxBatchsize(), queries.size(), "search batch size");
-    queries.forEach(this::check);
   }
 
   private void check(QueryRequest query, long limit) {
@@ -163,8 +153,9 @@ public final class StrictMode {
     atMost(limits.maxQueryLimit(), limit, "limit");
     check(stage.params());
     read(stage.filter());
-    if (stage.query() instanceof Query.Formula(var expression, _)) {
-      read(expression);
+    if (stage.query() instanceof Query.Formula(var expression, _)
+        && Boolean.FALSE.equals(limits.unindexedFilteringRetrieve())) {
+      filters.checkIndexes(expression);
     }
     if (stage.prefetch().isEmpty() && comparesVectors(stage.query())) {
       indexed(stage.using(), stage.filter());
@@ -242,17 +233,13 @@ public final class StrictMode {
     return filter != null && FilterLimits.keys(filter).stream().anyMatch(filters::isTenantKey);
   }
 
-  private void read(@Nullable Filter filter) {
-    filters.check(filter, limits.unindexedFilteringRetrieve());
+  private void readTopLevel(@Nullable Filter filter) {
+    read(filter);
+    filters.checkTenant(filter);
   }
 
-  private void read(Expression formula) {
-    if (Boolean.FALSE.equals(limits.unindexedFilteringRetrieve())) {
-      new FormulaIndexRequirements(
-              (key, need) -> filters.need(key, need, OTHER_FORMULA),
-              condition -> filters.need(condition, OTHER_FORMULA))
-          .of(formula);
-    }
+  private void read(@Nullable Filter filter) {
+    filters.check(filter, limits.unindexedFilteringRetrieve());
   }
 
   // ---- Updates
