@@ -7,7 +7,6 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.admission.AdmittingPointsApi;
-import io.sampo.cluster.data.admission.CollectionSizeCache;
 import io.sampo.cluster.data.admission.EmbeddingStep;
 import io.sampo.cluster.data.admission.IndexAdviceStep;
 import io.sampo.cluster.data.admission.PlaceStep;
@@ -175,7 +174,7 @@ record CollectionAndPointApis(
                 new RateLimitStep(points, new RateLimits(settings.nanoTime())),
                 new QuotaStep(upkeep.quotas(), upkeep.peers()),
                 new EmbeddingStep(inference),
-                new SizeLimitStep(new CollectionSizeCache(infos::sizes)),
+                new SizeLimitStep(infos::sizes),
                 new SlowReadStep(upkeep.issues(), settings.nanoTime()),
                 new VisibilityStep(new WriteVisibilityWaiter(routes, scheduler))));
     return new CollectionAndPointApis(

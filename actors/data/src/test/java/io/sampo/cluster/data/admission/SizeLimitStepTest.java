@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class CollectionSizeCacheTest {
+class SizeLimitStepTest {
   private static final PointCountAndBytes ONE = new PointCountAndBytes(1, 0, 0);
 
   private final CollectionEntry entry =
@@ -28,8 +28,8 @@ class CollectionSizeCacheTest {
   private final StrictMode mode = StrictMode.of(entry.config(), Map.of()).orElseThrow();
   private PointCountAndBytes held = PointCountAndBytes.NONE;
   private int requests;
-  private final CollectionSizeCache sizes =
-      new CollectionSizeCache(_ -> {
+  private final SizeLimitStep sizes =
+      new SizeLimitStep(_ -> {
         requests++;
         return CompletableFuture.completedStage(held);
       });
@@ -77,8 +77,7 @@ class CollectionSizeCacheTest {
   @Test
   void shardsThatCannotBeAskedHoldNothingUp() {
     var silent =
-        new CollectionSizeCache(
-            _ -> CompletableFuture.failedStage(new IllegalStateException("away")));
+        new SizeLimitStep(_ -> CompletableFuture.failedStage(new IllegalStateException("away")));
     assertThat(silent.admit(entry, mode, ONE).toCompletableFuture()).isCompleted();
   }
 
@@ -90,6 +89,6 @@ class CollectionSizeCacheTest {
     while (admitted(PointCountAndBytes.NONE)) {
       admitted++;
     }
-    assertThat(admitted).isEqualTo(CollectionSizeCache.MAX_WRITES_PER_ESTIMATE);
+    assertThat(admitted).isEqualTo(SizeLimitStep.MAX_WRITES_PER_ESTIMATE);
   }
 }
