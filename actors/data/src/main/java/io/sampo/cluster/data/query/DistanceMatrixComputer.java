@@ -5,7 +5,6 @@ import io.sampo.cluster.api.points.DistanceMatrix.Cell;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.SimilarityToScoreConverter;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Computes the distance matrix API's result: each sampled point's nearest neighbors among the
@@ -31,7 +29,8 @@ public final class DistanceMatrixComputer {
   private static final int PAGE_CELLS = 1 << 14;
 
   private final List<PointId> ids;
-  private final List<VectorValue> values;
+  private final List<ScoredPoint> sorted;
+  private final String using;
   private final Distance distance;
   private final int cellsPerRow;
   private final int[] columns;
@@ -49,12 +48,12 @@ public final class DistanceMatrixComputer {
    */
   public DistanceMatrixComputer(
       List<ScoredPoint> points, String using, Distance distance, int limit, Reservation memory) {
-    var sorted =
+    sorted =
         points.size() < 2
             ? List.<ScoredPoint>of()
             : points.stream().sorted(Comparator.comparing(ScoredPoint::id)).toList();
     this.ids = List.copyOf(sorted.stream().map(ScoredPoint::id).toList());
-    this.values = sorted.stream().map(point -> vector(point, using)).toList();
+    this.using = using;
     this.distance = distance;
     cellsPerRow = Math.max(1, Math.min(limit, ids.size() - 1));
     int blockCells = Math.min(ids.size(), Math.max(1, BLOCK_CELLS / cellsPerRow)) * cellsPerRow;
@@ -100,7 +99,7 @@ public final class DistanceMatrixComputer {
     blockStart = -1;
     var similarities = new float[ids.size()];
     var keys = new long[ids.size()];
-    try (var vectors = new PairwiseVectorScorer(distance, values)) {
+    try (var vectors = new PairwiseVectorScorer(distance, sorted, using)) {
       int at = 0;
       for (int row = (int) (start / cellsPerRow); row < ids.size() && at < columns.length; row++) {
         vectors.compare(row, similarities, deadline);
@@ -126,9 +125,5 @@ public final class DistanceMatrixComputer {
         Float.floatToIntBits(Float.isFinite(similarity) ? -similarity : Float.POSITIVE_INFINITY);
     bits ^= (bits >> 31) & Integer.MAX_VALUE;
     return ((long) bits << Integer.SIZE) | column;
-  }
-
-  private static VectorValue vector(ScoredPoint point, String using) {
-    return Objects.requireNonNull(Objects.requireNonNull(point.vectors()).get(using));
   }
 }

@@ -1,15 +1,12 @@
 package io.sampo.cluster.data.query;
 
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.SimilarityToScoreConverter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 /**
  * Maximal marginal relevance (Carbonell and Goldstein 1998): selects hits that are close to the
@@ -22,8 +19,7 @@ public record MmrReranker(String using, Distance distance, float share) {
 
   /** Selects up to {@code limit} candidates, whose vectors must be loaded. Scores are unchanged. */
   public List<ScoredPoint> choose(List<ScoredPoint> candidates, int limit, Deadline deadline) {
-    try (var vectors =
-        new PairwiseVectorScorer(distance, candidates.stream().map(this::vector).toList())) {
+    try (var vectors = new PairwiseVectorScorer(distance, candidates, using)) {
       return choose(candidates, vectors, limit, deadline);
     }
   }
@@ -60,10 +56,5 @@ public record MmrReranker(String using, Distance distance, float share) {
     return nearestChosen == Float.NEGATIVE_INFINITY
         ? relevance
         : (1 - share) * relevance - share * nearestChosen;
-  }
-
-  private VectorValue vector(ScoredPoint hit) {
-    Map<String, VectorValue> vectors = Objects.requireNonNullElse(hit.vectors(), Map.of());
-    return Objects.requireNonNull(vectors.get(using));
   }
 }

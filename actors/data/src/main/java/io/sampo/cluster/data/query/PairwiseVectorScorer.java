@@ -2,6 +2,7 @@ package io.sampo.cluster.data.query;
 
 import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 
+import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
@@ -9,6 +10,7 @@ import io.sampo.storage.vector.DistanceKernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +29,15 @@ final class PairwiseVectorScorer implements AutoCloseable {
   private final List<VectorValue> vectors;
   private final @Nullable MemorySegment rows;
 
-  PairwiseVectorScorer(Distance distance, List<VectorValue> vectors) {
+  /** Prepares the vector {@code using} of each point, which must be loaded. */
+  PairwiseVectorScorer(Distance distance, List<ScoredPoint> points, String using) {
     this.distance = distance;
-    this.vectors = vectors;
+    vectors = points.stream().map(point -> vector(point, using)).toList();
     rows = rows(vectors, arena);
+  }
+
+  private static VectorValue vector(ScoredPoint point, String using) {
+    return Objects.requireNonNull(Objects.requireNonNull(point.vectors()).get(using));
   }
 
   /** Copies the vectors into off-heap rows, or returns {@code null} unless all are dense. */
@@ -58,17 +65,77 @@ final class PairwiseVectorScorer implements AutoCloseable {
       DistanceKernels.best().scan(distance, values, rows, 0, vectors.size(), similarities);
       return;
     }
-    var similarity = new Similarity(distance);
     for (int i = 0; i < vectors.size(); i++) {
       if (!(vectors.get(i) instanceof VectorValue.Sparse) || i % SPARSE_CHECK_EVERY == 0) {
         deadline.check();
       }
-      similarities[i] = similarity.between(vectors.get(i), vectors.get(with));
+      similarities[i] = similarity(distance, vectors.get(i), vectors.get(with));
     }
   }
 
   @Override
   public void close() {
     arena.close();
+  }
+
+  /** Returns the internal similarity, before conversion to the score that clients see. */
+  static float similarity(Distance distance, VectorValue one, VectorValue other) {
+    return switch (one) {
+      case VectorValue.Dense(var values) ->
+          other instanceof VectorValue.Dense(var others)
+              ? dense(distance, values, others)
+              : nearestRows(distance, values, values.length, (VectorValue.Multi) other);
+      case VectorValue.Pending pending -> throw pending.unresolved();
+      case VectorValue.Multi(var flat, var dimension) ->
+          other instanceof VectorValue.Dense(var others)
+              ? nearestRows(distance, flat, dimension, new VectorValue.Multi(others, dimension))
+              : nearestRows(distance, flat, dimension, (VectorValue.Multi) other);
+      case VectorValue.Sparse sparse -> dot(sparse, (VectorValue.Sparse) other);
+    };
+  }
+
+  private static float dense(Distance distance, float[] one, float[] other) {
+    try (var arena = Arena.ofConfined()) {
+      return DistanceKernels.best().score(distance, one, arena.allocateFrom(JAVA_FLOAT, other), 0);
+    }
+  }
+
+  /** Computes MaxSim: the sum of each row's similarity to the other multivector's closest row. */
+  private static float nearestRows(
+      Distance distance, float[] flat, int dimension, VectorValue.Multi other) {
+    try (var arena = Arena.ofConfined()) {
+      return nearestRows(
+          distance, flat, dimension, arena.allocateFrom(JAVA_FLOAT, other.flat()), other.rows());
+    }
+  }
+
+  private static float nearestRows(
+      Distance distance, float[] flat, int dimension, MemorySegment rows, int count) {
+    var scores = new float[count];
+    var row = new float[dimension];
+    float sum = 0;
+    for (int at = 0; at < flat.length; at += dimension) {
+      System.arraycopy(flat, at, row, 0, dimension);
+      DistanceKernels.best().scan(distance, row, rows, 0, scores.length, scores);
+      float nearest = Float.NEGATIVE_INFINITY;
+      for (float score : scores) {
+        nearest = Math.max(nearest, score);
+      }
+      sum += nearest;
+    }
+    return sum;
+  }
+
+  private static float dot(VectorValue.Sparse one, VectorValue.Sparse other) {
+    float sum = 0;
+    for (int i = 0, j = 0; i < one.indices().length && j < other.indices().length; ) {
+      int order = Integer.compareUnsigned(one.indices()[i], other.indices()[j]);
+      if (order == 0) {
+        sum += one.values()[i] * other.values()[j];
+      }
+      i += order <= 0 ? 1 : 0;
+      j += order >= 0 ? 1 : 0;
+    }
+    return sum;
   }
 }

@@ -3,8 +3,8 @@ package io.sampo.cluster.data.read;
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.cluster.data.query.PointIdToVectorRewriter;
-import io.sampo.cluster.data.query.PointIdToVectorRewriter.LookupTarget;
+import io.sampo.cluster.data.query.QueryInputs;
+import io.sampo.cluster.data.query.QueryInputs.LookupTarget;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardReadTarget;
@@ -44,7 +44,7 @@ record InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadl
 
   /** Replaces the query's point ids with their vectors. Fails if a point or vector is missing. */
   CompletionStage<Resolved> resolve(QueryRequest request) {
-    var points = PointIdToVectorRewriter.of(request);
+    var points = QueryInputs.lookups(request);
     if (points.isEmpty()) {
       return CompletableFuture.completedFuture(new Resolved(request, Set.of()));
     }
@@ -64,7 +64,7 @@ record InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadl
               }));
     });
     return Futures.all(lookups)
-        .thenApply(_ -> new Resolved(PointIdToVectorRewriter.resolved(request, found), own));
+        .thenApply(_ -> new Resolved(QueryInputs.resolved(request, found), own));
   }
 
   private CompletionStage<Map<PointAddress, VectorValue>> vectors(

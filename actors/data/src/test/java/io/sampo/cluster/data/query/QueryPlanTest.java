@@ -208,16 +208,16 @@ class QueryPlanTest {
     var request =
         request(
             new Query.Nearest(new VectorInput.OfPoint(PointId.num(1)), null), Filter.ALL, inner);
-    var here = new PointIdToVectorRewriter.LookupTarget(null, "");
-    var there = new PointIdToVectorRewriter.LookupTarget(lookup, "image");
+    var here = new QueryInputs.LookupTarget(null, "");
+    var there = new QueryInputs.LookupTarget(lookup, "image");
 
-    assertThat(PointIdToVectorRewriter.of(request))
+    assertThat(QueryInputs.lookups(request))
         .isEqualTo(Map.of(here, Set.of(PointId.num(1)), there, Set.of(PointId.num(2))));
 
     var one = new VectorValue.Dense(new float[] {1, 0});
     var two = new VectorValue.Dense(new float[] {0, 1});
     var resolved =
-        PointIdToVectorRewriter.resolved(
+        QueryInputs.resolved(
             request, Map.of(here, Map.of(PointId.num(1), one), there, Map.of(PointId.num(2), two)));
     assertThat(resolved.query()).isEqualTo(new Query.Nearest(new VectorInput.Raw(one), null));
     assertThat(resolved.prefetch().getFirst().query())

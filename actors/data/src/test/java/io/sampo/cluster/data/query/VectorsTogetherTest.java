@@ -57,12 +57,13 @@ class VectorsTogetherTest {
 
   @Test
   void matricesAreComparedByTheNearestRowOfEach() {
-    var euclid = new Similarity(Distance.EUCLID);
     var rows = new VectorValue.Multi(new float[] {0, 0, 1, 1}, 2);
 
-    assertThat(euclid.between(rows, new VectorValue.Multi(new float[] {0, 1, 3, 0}, 2)))
+    assertThat(
+            PairwiseVectorScorer.similarity(
+                Distance.EUCLID, rows, new VectorValue.Multi(new float[] {0, 1, 3, 0}, 2)))
         .isEqualTo(-2);
-    assertThat(euclid.between(dense(0, 2), rows)).isEqualTo(-2);
+    assertThat(PairwiseVectorScorer.similarity(Distance.EUCLID, dense(0, 2), rows)).isEqualTo(-2);
   }
 
   @Test
@@ -70,7 +71,7 @@ class VectorsTogetherTest {
     var one = new VectorValue.Sparse(new int[] {1, 7, -1}, new float[] {2, 4, 1});
     var other = new VectorValue.Sparse(new int[] {7, 9, -1}, new float[] {3, 5, 2});
 
-    assertThat(new Similarity(Distance.DOT).between(one, other)).isEqualTo(14);
+    assertThat(PairwiseVectorScorer.similarity(Distance.DOT, one, other)).isEqualTo(14);
   }
 
   @Test
@@ -130,7 +131,7 @@ class VectorsTogetherTest {
     assertThat(matrix.cells())
         .containsExactly(new Cell(0, 1, 1), new Cell(1, 0, 1), new Cell(2, 1, 3));
     assertThat(distances(points.subList(0, 1), 1).page(0, LATE).ids()).isEmpty();
-    assertThat(new Similarity(Distance.COSINE).between(dense(0.6f, 0.8f), dense(1, 0)))
+    assertThat(PairwiseVectorScorer.similarity(Distance.COSINE, dense(0.6f, 0.8f), dense(1, 0)))
         .isEqualTo(0.6f, within(1e-6f));
   }
 
