@@ -26,7 +26,6 @@ import io.sampo.cluster.control.start.RunningMember;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PatientFileClient;
 import io.sampo.cluster.data.remote.client.PeerFeedClient;
-import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerReshardingClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
@@ -222,7 +221,7 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote),
+            remote,
             shard -> metadata.catalog().state().holders(shard, ReplicaState::isActive).toList(),
             others::isHeard,
             settings.scheduler());
@@ -355,12 +354,7 @@ final class ClusterMetadataServices implements MetadataServices {
             peers::isRemoved,
             settings.scheduler()),
         new TransferProgressTracker(
-            metadata.catalog(),
-            replicas,
-            replicas(),
-            new PeerFileClient(remote),
-            parts.self(),
-            settings.scheduler()),
+            metadata.catalog(), replicas, replicas(), remote, parts.self(), settings.scheduler()),
         parts.transport()::failures,
         BackupFoundation::ownsKey);
   }

@@ -1,7 +1,6 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.data.feed.FeedPeer;
-import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.server.ReplicationServer;
@@ -51,8 +50,7 @@ record PeerRequestHandlers(
     network.onFileRequest(
         PeerRpcService.FILE,
         body -> CompletableFuture.supplyAsync(() -> readChunk(frozen, body), gathers));
-    var fileCopy =
-        new ReplicaFileCopier(new PeerFileClient(others), files, throttle, nanoTime, gathers);
+    var fileCopy = new ReplicaFileCopier(others, files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
     replicas.onOpened(fileCopy::deleteObsoleteDownloads);
     boolean hasFewProcessors = Runtime.getRuntime().availableProcessors() <= THREADS_PER_STREAM;

@@ -6,7 +6,7 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.remote.codec.FilterCodec;
+import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -107,7 +107,7 @@ final class ReplicaChangeCommandFactory {
         sources.getFirst(),
         to.getFirst(),
         target,
-        FilterCodec.write(copy.filter()));
+        ShardCodec.writeFilter(copy.filter()));
   }
 
   private static List<ShardId> shards(CollectionEntry entry, ShardKey key) {

@@ -19,7 +19,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.remote.codec.FilterCodec;
+import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -79,7 +79,7 @@ class ReplicaChangeCommandFactoryTest {
                 new PeerId(2),
                 new ShardId(1),
                 new PeerId(2),
-                FilterCodec.write(Filter.ALL)));
+                ShardCodec.writeFilter(Filter.ALL)));
     rejects(keyed, ShardKeyFixtures.A, new ShardKey.Name("x"), "Sharding key \"x\" does not exist");
     rejects(keyed, LARGE, ShardKeyFixtures.A, "\"large\" has 2 shards");
     rejects(keyed, ShardKeyFixtures.SEVEN, ShardKeyFixtures.A, "\"a\" has 2 replicas");

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -28,6 +29,7 @@ import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteOptions;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
@@ -38,9 +40,12 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.ViewLostException;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
+import io.sampo.transfer.files.FileTransferProgress;
+import io.sampo.transfer.files.ReplicaFileClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -49,8 +54,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** The client for reads and forwarded writes to replicas on other peers. */
-public final class PeerShardRequestClient implements RemoteShardClient, ShardTransport {
+/** The client for replicas on other peers: reads, forwarded writes and downloads of files. */
+public final class PeerShardRequestClient
+    implements RemoteShardClient, ReplicaFileClient, ShardTransport {
   private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RECEIPTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
@@ -271,8 +277,28 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     return reach(peer, () -> "shard " + shard, transmit);
   }
 
-  /** Requests a file chunk from a peer and receives it directly into the buffer {@code place}. */
-  CompletionStage<ByteBuffer> askInto(ByteBuffer place, PeerId peer, byte[] body, Duration limit) {
+  @Override
+  public CompletionStage<byte[]> freeze(
+      PeerId peer, ReplicaId replica, long transfer, Duration limit) {
+    return ask(peer, replica, new TransferRequest.Freeze(transfer), "Transfer", limit);
+  }
+
+  @Override
+  public CompletionStage<Void> release(
+      PeerId peer, ReplicaId replica, long transfer, Duration limit) {
+    return ask(peer, replica, new TransferRequest.Release(transfer), "Backup", limit);
+  }
+
+  @Override
+  public CompletionStage<Optional<FileTransferProgress>> progress(
+      PeerId peer, ReplicaId replica, Duration limit) {
+    return ask(peer, replica, new TransferRequest.GetProgress(), "Info", limit);
+  }
+
+  @Override
+  public CompletionStage<ByteBuffer> read(
+      PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit) {
+    var body = new FileChunkRequest(transfer, chunk).encode();
     return reach(
         peer,
         () -> "a shard's file",

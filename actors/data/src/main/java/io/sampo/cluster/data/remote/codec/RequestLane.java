@@ -16,7 +16,8 @@ public enum RequestLane {
   MANAGEMENT,
   OTHER;
 
-  private static final String WITHDRAW = WireTypeNames.of(ReplicationRequest.Withdraw.class);
+  private static final String WITHDRAW =
+      SealedTypeIntrospector.nameOf(ReplicationRequest.Withdraw.class);
   private static final Set<String> MANAGING =
       Stream.of(
               ReplicationRequest.class,
@@ -26,7 +27,7 @@ public enum RequestLane {
           .flatMap(SealedTypeIntrospector::records)
           .filter(
               kind -> kind != ReplicationRequest.Write.class && kind != TransferRequest.Merge.class)
-          .map(WireTypeNames::of)
+          .map(SealedTypeIntrospector::nameOf)
           .collect(Collectors.toUnmodifiableSet());
 
   /** Does not decode the request, and so is cheap enough for the event loop. */

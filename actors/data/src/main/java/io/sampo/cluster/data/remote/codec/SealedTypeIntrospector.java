@@ -14,15 +14,17 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Jackson treat sealed interfaces as polymorphic types, tagged with the names in {@link
- * WireTypeNames}. Types with custom serializers are excluded.
+ * Makes Jackson treat sealed interfaces as polymorphic types, tagged with the {@linkplain #nameOf
+ * names} of their records. Types with custom serializers are excluded.
  */
 public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1;
@@ -35,6 +37,37 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
   private static final Set<Class<?>> LOCAL =
       Set.of(VectorValue.Pending.class, UpdateOperation.SetSchema.class);
+
+  /**
+   * A record travels under its simple name, unless it is listed here. A name never changes, so a
+   * renamed record is added to the list.
+   */
+  private static final Map<Class<?>, String> RENAMED =
+      Map.ofEntries(
+          Map.entry(FeedRequest.ReadStamps.class, "ReadFeedStamps"),
+          Map.entry(ReadRequest.GetStats.class, "Figures"),
+          Map.entry(ReadRequest.GetVisibility.class, "HowVisible"),
+          Map.entry(ReplicationRequest.AwaitCatalog.class, "Know"),
+          Map.entry(ReplicationRequest.GetVersions.class, "Hold"),
+          Map.entry(ReplicationRequest.PointCopy.class, "TakeOver"),
+          Map.entry(ReplicationRequest.PointJoin.class, "Join"),
+          Map.entry(ReplicationRequest.ReadWal.class, "Lacking"),
+          Map.entry(ShardReadRequest.ComputeDigest.class, "DigestOfAll"),
+          Map.entry(ShardReadRequest.EvaluateFormula.class, "Evaluate"),
+          Map.entry(ShardReadRequest.LoadContent.class, "Complete"),
+          Map.entry(ShardReadRequest.MatchingIds.class, "Resolve"),
+          Map.entry(ShardReadRequest.OrderedScrollRead.class, "Ordered"),
+          Map.entry(ShardReadRequest.ReadPointStates.class, "StatesAmong"),
+          Map.entry(ShardReadRequest.Search.class, "Find"),
+          Map.entry(ShardReadRequest.SearchText.class, "Ranked"),
+          Map.entry(ShardResponse.Downloaded.class, "Come"),
+          Map.entry(ShardResponse.Flag.class, "Reached"),
+          Map.entry(ShardResponse.Manifest.class, "Frozen"),
+          Map.entry(ShardResponse.Rejected.class, "Refused"),
+          Map.entry(ShardResponse.Stats.class, "Figured"),
+          Map.entry(ShardResponse.Versions.class, "Held"),
+          Map.entry(ShardResponse.WalDelta.class, "Offered"),
+          Map.entry(TransferRequest.GetProgress.class, "FilesHere"));
 
   @Override
   public @Nullable TypeResolverBuilder<?> findTypeResolver(
@@ -58,9 +91,7 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     if (!isSealed(type.getRawType())) {
       return null;
     }
-    return records(type.getRawType())
-        .map(kind -> new NamedType(kind, WireTypeNames.of(kind)))
-        .toList();
+    return records(type.getRawType()).map(kind -> new NamedType(kind, nameOf(kind))).toList();
   }
 
   /**
@@ -71,6 +102,11 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     return type.isInterface()
         ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedTypeIntrospector::records)
         : Stream.<Class<?>>of(type).filter(kind -> !LOCAL.contains(kind));
+  }
+
+  /** Returns the name of a record on the wire. */
+  static String nameOf(Class<?> kind) {
+    return RENAMED.getOrDefault(kind, kind.getSimpleName());
   }
 
   private static boolean isSealed(Class<?> type) {

@@ -16,12 +16,14 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetPage;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 
@@ -98,6 +100,15 @@ public final class ShardCodec {
       return as.cast(SearchCodec.read(bytes));
     }
     return WriteCodec.matches(bytes) ? as.cast(WriteCodec.read(bytes)) : readCbor(bytes, as);
+  }
+
+  /** Encodes a filter as text for the catalog: its CBOR, in Base64. */
+  public static String writeFilter(Filter filter) {
+    return Base64.getEncoder().encodeToString(writeCbor(filter, Filter.class));
+  }
+
+  public static Filter readFilter(String text) {
+    return readCbor(Base64.getDecoder().decode(text), Filter.class);
   }
 
   /** Returns a CBOR request's type name without decoding the rest; empty for other messages. */

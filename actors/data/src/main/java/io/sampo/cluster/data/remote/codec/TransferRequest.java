@@ -18,7 +18,7 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
   /**
    * Sends the points that match a filter to shard {@code into} on peer {@code to}.
    *
-   * @param filter encoded by {@link FilterCodec}
+   * @param filter encoded by {@link ShardCodec#writeFilter}
    */
   record SendChosen(long transfer, int into, long to, String filter) implements Step {}
 

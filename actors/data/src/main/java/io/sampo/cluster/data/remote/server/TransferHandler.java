@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.server;
 
-import io.sampo.cluster.data.remote.codec.FilterCodec;
+import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
@@ -41,7 +41,9 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
   private CompletionStage<Boolean> send(ReplicaId id, TransferRequest.SendChosen request) {
     var into = new ReplicaId(id.collection(), new ShardId(request.into()));
     var target = new FilteredPointSender.Target(into, new PeerId(request.to()));
-    return moves.points().send(id, request.transfer(), target, FilterCodec.read(request.filter()));
+    return moves
+        .points()
+        .send(id, request.transfer(), target, ShardCodec.readFilter(request.filter()));
   }
 
   private CompletionStage<Void> merge(ReplicaId id, List<ReplicatedPoint> points, long lastDrop) {
