@@ -2,6 +2,7 @@ package io.sampo.cluster.data.write;
 
 import static io.sampo.storage.model.RejectedException.catching;
 
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.read.EditedPointsCheck;
@@ -10,6 +11,8 @@ import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.write.UpdateSelections;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.shard.wal.WriteBackpressure;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.ArrayList;
@@ -30,7 +33,7 @@ public record UpdateExecutor(
     var requests = List.of(request);
     return awaitBacklog(collection, options)
         .thenCompose(_ -> write(collection, request, options))
-        .thenApply(result -> ChangeRequirement.check(requests, 0, options, result));
+        .thenApply(result -> requireChange(requests, 0, options, result));
   }
 
   /**
@@ -97,7 +100,7 @@ public record UpdateExecutor(
           done.thenCompose(results ->
               write(collection, requests.get(index), options.forOperation(index))
                   .thenApply(result -> {
-                    results.add(ChangeRequirement.check(requests, index, options, result));
+                    results.add(requireChange(requests, index, options, result));
                     return results;
                   }));
     }
@@ -117,5 +120,34 @@ public record UpdateExecutor(
             key, given -> repetitions.isRepeatedBatch(collection, given, batch));
     return checkVectors(exemption, target.entry(), batch.getFirst())
         .thenCompose(_ -> updates.claimKey(target, key, batch, options));
+  }
+
+  /**
+   * Enforces {@link RequestHeaders#requiresChange}: returns the result of the update at {@code
+   * index}, or throws if it is conditional and has changed no point. Its other errors have other
+   * types, so that a client never takes them for a failed condition.
+   */
+  static UpdateResult requireChange(
+      List<UpdateRequest> updates, int index, UpdateOptions options, UpdateResult result) {
+    if (!options.context().headers().requiresChange() || !updates.get(index).hasCondition()) {
+      return result;
+    }
+    var changed = result.changed();
+    if (changed == null) {
+      throw RejectedException.unavailable(
+          describe(updates, index, "was accepted, but it is unknown whether it changed a point"));
+    }
+    if (changed == 0) {
+      throw new RejectedException(
+          new Rejection.ConditionNotMet(describe(updates, index, "changed no point")));
+    }
+    return result;
+  }
+
+  private static String describe(List<UpdateRequest> updates, int index, String outcome) {
+    return updates.size() == 1
+        ? "the update " + outcome
+        : "operations[%d] %s. Earlier operations of the batch were applied, and later ones were not"
+            .formatted(index, outcome);
   }
 }

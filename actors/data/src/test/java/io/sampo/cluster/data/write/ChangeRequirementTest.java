@@ -42,12 +42,14 @@ class ChangeRequirementTest {
 
   @Test
   void onlyAConditionalUpdateWithoutChangesFails() {
-    assertThat(ChangeRequirement.check(BATCH, 0, REQUIRED, changed(null))).isEqualTo(changed(null));
-    assertThat(ChangeRequirement.check(BATCH, 1, REQUIRED, changed(1L))).isEqualTo(changed(1L));
-    assertThat(ChangeRequirement.check(BATCH, 1, UpdateFixtures.WAIT, changed(0L)))
+    assertThat(UpdateExecutor.requireChange(BATCH, 0, REQUIRED, changed(null)))
+        .isEqualTo(changed(null));
+    assertThat(UpdateExecutor.requireChange(BATCH, 1, REQUIRED, changed(1L)))
+        .isEqualTo(changed(1L));
+    assertThat(UpdateExecutor.requireChange(BATCH, 1, UpdateFixtures.WAIT, changed(0L)))
         .isEqualTo(changed(0L));
     assertRejected(
-        () -> ChangeRequirement.check(BATCH, 1, REQUIRED, changed(0L)),
+        () -> UpdateExecutor.requireChange(BATCH, 1, REQUIRED, changed(0L)),
         Rejection.ConditionNotMet.class,
         "operations[1] changed no point");
   }
@@ -55,7 +57,7 @@ class ChangeRequirementTest {
   @Test
   void unknownCountIsNeitherSuccessNorAFailedCondition() {
     assertRejected(
-        () -> ChangeRequirement.check(BATCH, 1, REQUIRED, changed(null)),
+        () -> UpdateExecutor.requireChange(BATCH, 1, REQUIRED, changed(null)),
         Rejection.Unavailable.class,
         "unknown");
   }

@@ -2,10 +2,13 @@ package io.sampo.cluster.data.routing.write;
 
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Rejection.Kind;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +18,15 @@ import java.util.concurrent.CompletionStage;
  * acknowledged.
  */
 public final class UpdateResultMerger {
+  /** The kinds of error that a partial failure reports as a more general one. */
+  private static final Map<Kind, Kind> GENERAL =
+      Map.of(
+          Kind.ALREADY_EXISTS, Kind.BAD_INPUT,
+          Kind.INFERENCE, Kind.BAD_REQUEST,
+          Kind.CHECKSUM_MISMATCH, Kind.BAD_REQUEST,
+          Kind.LOCKED, Kind.FORBIDDEN,
+          Kind.STANDALONE, Kind.INTERNAL);
+
   private UpdateResultMerger() {}
 
   public static CompletionStage<UpdateResult> gather(
@@ -54,8 +66,26 @@ public final class UpdateResultMerger {
     var first = failures.getFirst();
     if (failures.size() < responses.size() && first instanceof RejectedException rejected) {
       throw new RejectedException(
-          PartialUpdateError.of(failures.size(), responses.size(), rejected.rejection()));
+          partialFailure(failures.size(), responses.size(), rejected.rejection()));
     }
     throw first instanceof RuntimeException e ? e : new CompletionException(first);
+  }
+
+  /** Returns an error of the same kind as the first failure, with the number of failed shards. */
+  static Rejection partialFailure(int failed, int total, Rejection first) {
+    var text =
+        failed
+            + " out of "
+            + total
+            + " shards failed to apply operation. First error captured: "
+            + first.text();
+    if (first instanceof Rejection.RateLimited(_, var after)) {
+      return new Rejection.RateLimited(text, after);
+    }
+    // These two build a sentence around their fields.
+    if (first instanceof Rejection.Timeout || first instanceof Rejection.NotImplemented) {
+      return first;
+    }
+    return GENERAL.getOrDefault(first.kind(), first.kind()).withMessage(text).orElse(first);
   }
 }

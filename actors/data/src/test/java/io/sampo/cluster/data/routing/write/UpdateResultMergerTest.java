@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class PartialUpdateErrorTest {
+class UpdateResultMergerTest {
   private static final String PREFIX =
       "1 out of 2 shards failed to apply operation. First error captured: ";
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private static Rejection of(Rejection first) {
-    return PartialUpdateError.of(1, 2, first);
+    return UpdateResultMerger.partialFailure(1, 2, first);
   }
 
   @Test
