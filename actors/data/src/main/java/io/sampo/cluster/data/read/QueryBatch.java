@@ -2,6 +2,7 @@ package io.sampo.cluster.data.read;
 
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryError;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ResultPage;
@@ -9,6 +10,9 @@ import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.runtime.Futures;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ReadRound;
@@ -19,7 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +45,15 @@ final class QueryBatch {
   /** No more queries of a batch start while this many hits wait for their payloads and vectors. */
   private static final long MAX_WAITING_HITS = 100_000;
 
+  /**
+   * The estimated heap size of one query's error and its copy in the response, excluding the
+   * message text.
+   */
+  private static final long ERROR_BYTES = 400;
+
   private final QueryExecutor queries;
   private final CollectionRouting target;
-  private final QueryBatchErrorCollector errors;
+  private final QueryBatchRequest.OnError onError;
   private final StreamingReadResourceTracker read;
   private final Executor reads;
 
@@ -57,6 +69,9 @@ final class QueryBatch {
 
   /** The plan of each query in the batch; empty for a query that has already failed. */
   private final List<Optional<Planned>> planned = new ArrayList<>();
+
+  /** By index, the errors of the queries without which the batch has continued. */
+  private final Map<Integer, QueryError> errors = new ConcurrentHashMap<>();
 
   /** The index of the first query that has not started. */
   private int next;
@@ -75,7 +90,7 @@ final class QueryBatch {
     this.queries = queries;
     this.target = target;
     this.read = read;
-    errors = new QueryBatchErrorCollector(onError, read.deadline().memory());
+    this.onError = onError;
     reads = read.deadline().followingUp(queries.reads());
   }
 
@@ -91,7 +106,7 @@ final class QueryBatch {
               shards.computeIfAbsent(
                   request.shardKey(), key -> read.pin(target, target.readers(key), read.options()));
       plans.add(
-          errors.attempt(
+          attempt(
               plans.size(), () -> queries.prepare(target, request, queried).thenApply(this::plan)));
     }
     return Futures.results(plans).thenAccept(planned::addAll).thenCompose(_ -> pages());
@@ -116,7 +131,7 @@ final class QueryBatch {
         .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
         .thenCompose(rankings -> HitPayloadAndVectorLoader.respond(rankings, part))
         .thenApply(first -> {
-          var page = first.map(slices -> errors.results(start + slices.first(), slices.lists()));
+          var page = first.map(slices -> results(start + slices.first(), slices.lists()));
           return next == planned.size()
               ? page
               : page.followedBy(() -> {
@@ -162,7 +177,7 @@ final class QueryBatch {
     return planned
         .get(index)
         .map(query ->
-            errors.attempt(
+            attempt(
                 index, () -> queries.rank(query.stage(), query.offset(), query.source(), deadline)))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
         .thenApply(hits -> hits.orElseGet(() -> noHits(deadline)));
@@ -171,5 +186,58 @@ final class QueryBatch {
   private RankedHits noHits(Deadline deadline) {
     var shards = new PerQueryShardReaders(target, new ScatterGather(List.of()), deadline);
     return new RankedHits(List.of(), new RankedHits.Source(shards, PayloadAndVectorSelector.NONE));
+  }
+
+  /**
+   * Runs one step of the query at {@code index}. If the step fails and the batch may continue
+   * without this query, records the error and returns empty.
+   */
+  private <T> CompletionStage<Optional<T>> attempt(int index, Supplier<CompletionStage<T>> step) {
+    if (onError == QueryBatchRequest.OnError.FAIL_BATCH) {
+      return step.get().thenApply(Optional::of);
+    }
+    return CompletableFuture.completedFuture(step)
+        .thenCompose(Supplier::get)
+        .thenApply(Optional::of)
+        .exceptionally(failure -> {
+          var cause = Futures.cause(failure);
+          var error = ofQuery(cause).orElseThrow(() -> new CompletionException(cause));
+          read.deadline().memory().grow(ERROR_BYTES + 2L * error.message().length());
+          errors.put(index, error);
+          return Optional.empty();
+        });
+  }
+
+  /**
+   * Converts a failure caused by the query itself, such as bad input, to a per-query error. Returns
+   * empty for other failures, such as a timeout or an unavailable shard.
+   */
+  private static Optional<QueryError> ofQuery(Throwable failure) {
+    if (!(failure instanceof RejectedException rejected)) {
+      return Optional.empty();
+    }
+    var rejection = rejected.rejection();
+    if (rejection instanceof Rejection.NotFound(var what)) {
+      return Optional.of(
+          failure instanceof PointNotFoundException point
+              ? new QueryError(QueryError.Code.POINT_NOT_FOUND, what, point.id())
+              : new QueryError(QueryError.Code.NOT_FOUND, what, null));
+    }
+    return rejection instanceof Rejection.BadInput || rejection instanceof Rejection.BadRequest
+        ? Optional.of(new QueryError(QueryError.Code.BAD_REQUEST, rejection.text(), null))
+        : Optional.empty();
+  }
+
+  /**
+   * Pairs each query's hits in a page with that query's error, if any. {@code first} is the batch
+   * index of the page's first query.
+   */
+  private GroupOrBatchResultPage<QueryResult> results(
+      int first, GroupOrBatchResultPage<List<ScoredPoint>> page) {
+    var results = new ArrayList<QueryResult>(page.items().size());
+    for (var hits : page.items()) {
+      results.add(new QueryResult(hits, errors.get(first + results.size())));
+    }
+    return new GroupOrBatchResultPage<>(results, page.continues());
   }
 }
