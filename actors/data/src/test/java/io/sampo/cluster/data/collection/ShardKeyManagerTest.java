@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class CreateShardKeyCommandFactoryTest {
+class ShardKeyManagerTest {
   private static final List<PeerId> KNOWN = peers(1, 2, 3);
   private static final CollectionEntry CUSTOM =
       ShardKeyFixtures.after(
@@ -47,7 +47,7 @@ class CreateShardKeyCommandFactoryTest {
   void withAnInitialStateThereIsOneReplica() {
     var twice = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of());
     var command =
-        CreateShardKeyCommandFactory.command(
+        ShardKeyManager.command(
             twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, Set.of(), _ -> "", 1);
     assertThat(command.placement())
         .singleElement()
@@ -67,7 +67,7 @@ class CreateShardKeyCommandFactoryTest {
   @Test
   void aListedListenerDoesNotCountTowardsTheFactor() {
     var command =
-        CreateShardKeyCommandFactory.command(
+        ShardKeyManager.command(
             CUSTOM,
             wanted(4, 1, peers(1, 3), null),
             KNOWN,
@@ -84,7 +84,7 @@ class CreateShardKeyCommandFactoryTest {
   void aKeyOfTheOnlyPeerIsActiveAtOnce() {
     var alone = peers(1);
     var command =
-        CreateShardKeyCommandFactory.command(
+        ShardKeyManager.command(
             CUSTOM, wanted(null, null, null, null), alone, alone, Set.of(), _ -> "", 1);
     assertThat(command.initial()).isEqualTo(ReplicaState.ACTIVE);
   }
@@ -120,12 +120,12 @@ class CreateShardKeyCommandFactoryTest {
   }
 
   private static CreateShardKey plan(NewShardKey wanted, List<PeerId> alive) {
-    return CreateShardKeyCommandFactory.command(CUSTOM, wanted, KNOWN, alive, Set.of(), _ -> "", 1);
+    return ShardKeyManager.command(CUSTOM, wanted, KNOWN, alive, Set.of(), _ -> "", 1);
   }
 
   private static void rejected(CollectionEntry entry, NewShardKey wanted, String text) {
-    assertThatThrownBy(() ->
-            CreateShardKeyCommandFactory.command(entry, wanted, KNOWN, KNOWN, Set.of(), _ -> "", 1))
+    assertThatThrownBy(
+            () -> ShardKeyManager.command(entry, wanted, KNOWN, KNOWN, Set.of(), _ -> "", 1))
         .isInstanceOfSatisfying(
             RejectedException.class, e -> assertThat(e.rejection().text()).isEqualTo(text));
   }
