@@ -60,8 +60,14 @@ import org.jspecify.annotations.Nullable;
  * Restores shards from snapshot data through ordinary logged, replicated writes. Concurrent readers
  * see either the old or the restored version of a point; the point is never temporarily missing.
  * Idempotent, so it can be repeated after a crash.
+ *
+ * @param guard runs before each batch
  */
-public final class RestoredPointWriter {
+public record RestoredPointWriter(
+    CatalogBackedCollectionsApi collections,
+    RoutingTable routes,
+    Scheduler scheduler,
+    Runnable guard) {
   /** Maximum number of points per read or write batch during a restore. */
   private static final int PAGE = 256;
 
@@ -76,25 +82,9 @@ public final class RestoredPointWriter {
 
   private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
 
-  private final CatalogBackedCollectionsApi collections;
-  private final RoutingTable routes;
-  private final Scheduler scheduler;
-  private final Runnable guard;
-
   public RestoredPointWriter(
       CatalogBackedCollectionsApi collections, RoutingTable routes, Scheduler scheduler) {
     this(collections, routes, scheduler, () -> {});
-  }
-
-  private RestoredPointWriter(
-      CatalogBackedCollectionsApi collections,
-      RoutingTable routes,
-      Scheduler scheduler,
-      Runnable guard) {
-    this.collections = collections;
-    this.routes = routes;
-    this.scheduler = scheduler;
-    this.guard = guard;
   }
 
   /** Returns a writer that runs {@code check} before each batch, and stops if that throws. */

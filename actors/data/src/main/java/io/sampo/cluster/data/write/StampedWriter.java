@@ -29,25 +29,17 @@ import org.jspecify.annotations.Nullable;
  * Writes another collection's operations and points to a local collection, with their own stamps.
  * The result depends neither on their order nor on repetitions. Methods block until every in-sync
  * replica has applied the points, and throw a {@link RejectedException} if that fails. Thread-safe.
+ *
+ * @param term the term of the standby's follower that writes; 0 for a writable collection
  */
-public final class StampedWriter {
+public record StampedWriter(Catalog catalog, RoutingTable routes, long term) {
   /** The estimated size at which a shard's points are sent. */
   private static final long CHUNK_BYTES = 1 << 20;
 
   private static final int MAX_CHUNKS_IN_FLIGHT = 16;
 
-  private final Catalog catalog;
-  private final RoutingTable routes;
-  private final long term;
-
   public StampedWriter(Catalog catalog, RoutingTable routes) {
     this(catalog, routes, 0);
-  }
-
-  private StampedWriter(Catalog catalog, RoutingTable routes, long term) {
-    this.catalog = catalog;
-    this.routes = routes;
-    this.term = term;
   }
 
   /** Returns the writer for a standby's follower, whose writes end with its term. */
