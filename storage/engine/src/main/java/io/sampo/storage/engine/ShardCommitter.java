@@ -4,14 +4,18 @@ import io.sampo.runtime.Futures;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.VerifyingInputStream;
+import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.write.WritableSegmentSet;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -134,7 +138,21 @@ final class ShardCommitter implements ShardFlusher.Owner {
     var durable = flusher.durable();
     return flusher.isIdle()
         && containsAllOperations(durable)
-        && BackgroundIndexFileMaintainer.hasChangedSince(durable, state.view());
+        && hasChangedSince(durable, state.view());
+  }
+
+  /** Returns true if a sealed segment's files or check differ from the manifest's. */
+  private static boolean hasChangedSince(Manifest manifest, ShardSearcher shard) {
+    var listed = new HashMap<Integer, Manifest.SegmentEntry>();
+    manifest.allSegments().forEach(entry -> listed.put(entry.number(), entry));
+    return ShardIndexMaintainer.sealed(shard).stream()
+        .map(SegmentView::segment)
+        .anyMatch(segment -> {
+          var entry = listed.get(segment.number());
+          return entry == null
+              || !segment.files().keySet().equals(entry.files().extents().keySet())
+              || !Objects.equals(segment.settledCheck(), entry.check());
+        });
   }
 
   private boolean containsAllOperations(Manifest manifest) {

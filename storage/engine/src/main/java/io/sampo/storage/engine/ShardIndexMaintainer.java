@@ -1,11 +1,26 @@
 package io.sampo.storage.engine;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.write.WritableSegmentSet;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the upkeep of an open shard's id and payload indexes, in at most one background task.
@@ -15,7 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   <li>It seals the appendable segment if writes have paused and its indexes are large, because
  *       only a sealed segment can have index files.
  *   <li>The {@link ShardSpiller} builds the indexes that were denied memory as files.
- *   <li>The {@link BackgroundIndexFileMaintainer} writes the missing files of sealed segments.
+ *   <li>It writes the missing files of sealed segments, and applies their memory settings. Files
+ *       are missing if a segment was just sealed or comes from an earlier release.
  *   <li>Under the lock, it retries failed indexes and merges, starts a due consolidation, and has
  *       new files listed in the manifest.
  * </ol>
@@ -23,6 +39,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>The spiller also runs by itself when the node is short of memory, and ends with step 4.
  */
 final class ShardIndexMaintainer {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardIndexMaintainer.class);
+
+  /**
+   * Maximum retry delay after a failure to write index files, counted in maintenance runs. This is
+   * about 20 minutes at the default flush interval.
+   */
+  private static final int MAX_BACKOFF_RUNS = 256;
+
+  /**
+   * Heap usage of indexes at which an idle appendable segment is sealed early. Smaller indexes stay
+   * on the heap, because they are quick to rebuild at startup.
+   */
+  private static final long MIN_IDLE_HEAP_BYTES = 4L << 20;
+
+  private static final Duration IDLE_TIME = Duration.ofSeconds(20);
+
   private final ShardState state;
   private final ShardWriter writer;
   private final EngineSettings settings;
@@ -30,11 +62,23 @@ final class ShardIndexMaintainer {
   private final ShardCommitter committer;
   private final ShardDamageHandler damageHandler;
   private final ShardCacheClient cache;
-  private final BackgroundIndexFileMaintainer files;
   private final ShardSpiller spiller;
 
   /** True while the background task is queued or runs. */
   private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+  // Only the background task uses the following fields.
+
+  /**
+   * The retry backoff of each segment whose index files could not be written, by segment number.
+   */
+  private final Map<Integer, Retry> backoffs = new HashMap<>();
+
+  private long runs;
+  private long lastOperation = -1;
+  private Instant idleFrom = Instant.MAX;
+
+  private record Retry(long delayRuns, long untilRun) {}
 
   ShardIndexMaintainer(
       ShardState state,
@@ -50,7 +94,6 @@ final class ShardIndexMaintainer {
     this.damageHandler = damageHandler;
     this.cache = cache;
     writer = state.writer();
-    files = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
     spiller = new ShardSpiller(state, settings, damageHandler, this::seal, this::finishRun);
   }
 
@@ -85,8 +128,15 @@ final class ShardIndexMaintainer {
         || spiller.isRecoveryDue()
         || optimizer.isRetryDue()
         || optimizer.isConsolidationDue()
-        || BackgroundIndexFileMaintainer.isDue(state.view())
+        || hasLargeHeapIndexes(state.view())
+        || sealed(state.view()).stream().anyMatch(ShardIndexMaintainer::needsFileUpkeep)
         || committer.hasUnlistedFiles();
+  }
+
+  /** Returns true if index files may need to be written, preloaded or pinned. */
+  private static boolean needsFileUpkeep(SegmentView view) {
+    var files = view.segment().indexFiles();
+    return !files.isComplete() || !files.hasMemoryModes(idMode(view));
   }
 
   /** Returns true while a run or the spiller may use the shard's mapped files. */
@@ -97,11 +147,11 @@ final class ShardIndexMaintainer {
   private void run() {
     try (var _ = state.holdFiles()) {
       if (state.isServing()) {
-        if (files.hasBecomeIdle(state.view())) {
+        if (hasBecomeIdle(state.view())) {
           sealAppendable(writer.points());
         }
         spiller.recover();
-        files.run(state.view());
+        completeFiles(state.view());
         finishRun();
       }
     } catch (StorageException e) {
@@ -111,6 +161,30 @@ final class ShardIndexMaintainer {
     } finally {
       isScheduled.set(false);
     }
+  }
+
+  private static boolean hasLargeHeapIndexes(ShardSearcher shard) {
+    return shard.segments().getLast().segment().indexes().neededHeapBytes() >= MIN_IDLE_HEAP_BYTES;
+  }
+
+  /**
+   * Returns true if the appendable segment should be sealed to free heap: writes have paused and
+   * its indexes are large. Returns true at most once per pause in writes.
+   */
+  private boolean hasBecomeIdle(ShardSearcher shard) {
+    if (!hasLargeHeapIndexes(shard)) {
+      return false;
+    }
+    var now = settings.clock().instant();
+    if (shard.operation() != lastOperation) {
+      lastOperation = shard.operation();
+      idleFrom = now.plus(IDLE_TIME);
+    }
+    if (now.isBefore(idleFrom)) {
+      return false;
+    }
+    idleFrom = Instant.MAX;
+    return true;
   }
 
   private void sealAppendable(WritableSegmentSet group) {
@@ -128,6 +202,59 @@ final class ShardIndexMaintainer {
         }
       }
     });
+  }
+
+  /**
+   * Writes the missing index files of sealed segments, and applies their page cache settings.
+   *
+   * @throws StorageException {@code Corrupt} if a segment is damaged
+   */
+  private void completeFiles(ShardSearcher shard) {
+    runs++;
+    var views = sealed(shard);
+    backoffs.keySet().retainAll(views.stream().map(view -> view.segment().number()).toList());
+    for (var view : views) {
+      try {
+        completeWithBackoff(view.segment());
+        view.segment().indexFiles().applyMemoryModes(idMode(view));
+      } catch (CancellationException _) {
+        // The segment was closed or its indexes changed. The next run continues.
+      }
+    }
+  }
+
+  private void completeWithBackoff(Segment segment) {
+    var backoff = backoffs.get(segment.number());
+    if ((backoff == null || runs >= backoff.untilRun) && !complete(segment, settings.memory())) {
+      long delay = Backoff.next(backoff == null ? 0 : backoff.delayRuns, 1, MAX_BACKOFF_RUNS);
+      backoffs.put(segment.number(), new Retry(delay, runs + delay));
+    }
+  }
+
+  /** Writes the missing index files of a sealed segment. Returns false if any is still missing. */
+  static boolean complete(Segment segment, MemoryBudget budget) {
+    var files = segment.indexFiles();
+    try {
+      if (!files.isComplete()) {
+        files.complete(budget);
+      }
+    } catch (StorageException e) {
+      if (e.isCorrupt()) {
+        throw e;
+      }
+      LOG.warn("Cannot write an index file, will retry: {}", e.failure().describe());
+    }
+    return files.isComplete();
+  }
+
+  private static @Nullable Memory idMode(SegmentView view) {
+    return view.indexing().config().params().idTracker();
+  }
+
+  static List<SegmentView> sealed(ShardSearcher shard) {
+    return Stream.concat(shard.segments().stream(), shard.tombstones().stream())
+        .filter(view -> view.segment().isSealed())
+        .toList();
   }
 
   private void finishRun() {

@@ -143,7 +143,7 @@ final class ShardPayloadIndexManager {
       return;
     }
     try {
-      BackgroundIndexFileMaintainer.complete(segments.get(segments.size() - 2), budget);
+      ShardIndexMaintainer.complete(segments.get(segments.size() - 2), budget);
     } catch (CancellationException _) {
       // Background maintenance is writing these index files instead.
     }
