@@ -51,19 +51,20 @@ final class HardLinkSnapshot {
    */
   static ShardSnapshotFiles complete(
       Manifest manifest, Path into, BiConsumer<Path, StorageException> damaged) {
-    var indexes = new DamagedIndexFiles(LocalDisk.INSTANCE, into);
+    var integrity = new ShardIntegrityChecker(LocalDisk.INSTANCE, into);
     var intact = manifest;
     long verifiedBytes = 0;
-    for (var file : indexes.listedIn(manifest)) {
+    for (var file : integrity.indexesOf(manifest)) {
       verifiedBytes += file.extent().lengthBytes();
       try {
-        if (verifiedBytes <= MAX_VERIFIED_BYTES || indexes.isMissing(file.path())) {
+        if (verifiedBytes <= MAX_VERIFIED_BYTES || integrity.isMissing(file.path())) {
           try (var in = VerifyingInputStream.open(file.path(), file.extent())) {
             in.drain();
           }
         }
       } catch (StorageException e) {
-        intact = indexes.remove(intact, indexes.causeOf(e.failure()).orElseThrow(() -> e));
+        intact =
+            integrity.removeIndex(intact, integrity.damagedIndex(e.failure()).orElseThrow(() -> e));
         damaged.accept(into.relativize(file.path()), e);
       }
     }

@@ -27,18 +27,22 @@ final class ShardDamageHandler implements ReadRecovery {
   /** A row that was just read stays in the page cache, where a bad sector cannot change it. */
   static final Duration TRUST_TIME = Duration.ofMinutes(1);
 
+  /** A bug that fails every request may keep the disk busy for a tenth of the time. */
+  private static final int PAUSE_FACTOR = 9;
+
   private final InstantSource clock;
   private final ShardState state;
   private final ShardOptimizer optimizer;
   private final Runnable rebuildIndexes;
   private final ShardIntegrityChecker integrity;
-  private final DamagedIndexFiles damagedIndexes;
-  private final CrashDiagnosis diagnosis = new CrashDiagnosis();
   private final Consumer<StorageFailure> findings;
   private volatile boolean isDamaged;
   private volatile Instant lastExpiry = Instant.EPOCH;
 
   private final List<Consumer<StorageFailure>> listeners = new CopyOnWriteArrayList<>();
+
+  /** Guarded by {@code this}. */
+  private long resumeNanos = System.nanoTime();
 
   ShardDamageHandler(
       ShardState state,
@@ -51,7 +55,6 @@ final class ShardDamageHandler implements ReadRecovery {
     clock = settings.clock();
     findings = settings.damage();
     integrity = new ShardIntegrityChecker(settings.disk(), state.writer().folder());
-    damagedIndexes = new DamagedIndexFiles(settings.disk(), state.writer().folder());
   }
 
   /** Has responses verify their rows again, once per {@link #TRUST_TIME}. Call it periodically. */
@@ -76,8 +79,8 @@ final class ShardDamageHandler implements ReadRecovery {
 
   /** Acts on a storage error if damage has caused it. Ignores others, such as a full disk. */
   void report(StorageException failure) {
-    damagedIndexes
-        .causeOf(failure.failure())
+    integrity
+        .damagedIndex(failure.failure())
         .ifPresentOrElse(
             file -> discardIndex(file, failure), () -> failIfCorrupt(missingAsDamage(failure)));
   }
@@ -85,7 +88,7 @@ final class ShardDamageHandler implements ReadRecovery {
   /** A file that has vanished stays readable through its mapping, but only until a restart. */
   private StorageException missingAsDamage(StorageException failure) {
     return failure.failure() instanceof StorageFailure.Lost(var path, _)
-            && damagedIndexes.isMissing(path)
+            && integrity.isMissing(path)
             && files().anyMatch(file -> file.path().equals(path))
         ? new StorageException(new StorageFailure.Corrupt(path, 0, "the file is missing"), failure)
         : failure;
@@ -102,7 +105,7 @@ final class ShardDamageHandler implements ReadRecovery {
 
   @Override
   public boolean recover(Throwable error) {
-    var damage = reportCauseOf(error, diagnosis::findUnlessPaused);
+    var damage = reportCauseOf(error, this::findDamageUnlessPaused);
     var fatal = isDamaged ? state.failure() : damage.filter(one -> !isOfIndex(one)).orElse(null);
     if (fatal != null) {
       throw fatal;
@@ -115,7 +118,7 @@ final class ShardDamageHandler implements ReadRecovery {
 
   /** Reports and returns the storage error behind an error of any type, if there is one. Blocks. */
   Optional<StorageException> reportCauseOf(Throwable error) {
-    return reportCauseOf(error, CrashDiagnosis::find);
+    return reportCauseOf(error, ShardDamageHandler::findDamage);
   }
 
   private Optional<StorageException> reportCauseOf(
@@ -128,6 +131,39 @@ final class ShardDamageHandler implements ReadRecovery {
       cause.ifPresent(this::report);
       return cause;
     }
+  }
+
+  /**
+   * Verifies the files, smallest first, until one is damaged. That finds the damage behind an error
+   * that names no file: a file can be damaged after it was verified, which can cause any exception,
+   * and an unreadable mapped page causes an {@link InternalError}. Blocks.
+   */
+  private static Optional<StorageException> findDamage(Stream<AppendFile> suspects) {
+    var files =
+        suspects
+            .map(file -> Map.entry(file.lengthBytes(), file))
+            .sorted(Map.Entry.comparingByKey());
+    try {
+      files.forEach(file -> file.getValue().verify());
+      return Optional.empty();
+    } catch (StorageException damage) {
+      return Optional.of(damage);
+    }
+  }
+
+  /** Does the same for one caller at a time, but finds nothing during the pause after a miss. */
+  private synchronized Optional<StorageException> findDamageUnlessPaused(
+      Stream<AppendFile> suspects) {
+    long startNanos = System.nanoTime();
+    if (startNanos - resumeNanos < 0) {
+      return Optional.empty();
+    }
+    var damage = findDamage(suspects);
+    if (damage.isEmpty()) {
+      long endNanos = System.nanoTime();
+      resumeNanos = endNanos + (endNanos - startNanos) * PAUSE_FACTOR;
+    }
+    return damage;
   }
 
   /**
@@ -149,7 +185,7 @@ final class ShardDamageHandler implements ReadRecovery {
                     : file.equals(segment.payloads().file().path())
                         ? Stream.of(segment.rows().file())
                         : Stream.empty());
-    return CrashDiagnosis.find(suspects).orElse(failure);
+    return findDamage(suspects).orElse(failure);
   }
 
   /**
@@ -179,7 +215,7 @@ final class ShardDamageHandler implements ReadRecovery {
   }
 
   private boolean isOfIndex(StorageException failure) {
-    return damagedIndexes.causeOf(failure.failure()).isPresent();
+    return integrity.damagedIndex(failure.failure()).isPresent();
   }
 
   /** Has a damaged index file rebuilt, unless a merge has replaced its segment meanwhile. */
@@ -193,7 +229,7 @@ final class ShardDamageHandler implements ReadRecovery {
       return;
     }
     try {
-      owner.get().indexFiles().discard(DamagedIndexFiles.name(file), damage);
+      owner.get().indexFiles().discard(ShardIntegrityChecker.name(file), damage);
     } catch (StorageException e) {
       failIfCorrupt(e);
       return;

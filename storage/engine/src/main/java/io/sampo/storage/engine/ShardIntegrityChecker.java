@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds and records damage to the sealed files of a shard. A marker file names the damaged file, or
  * the segment whose structure is invalid, and the shard does not open again until that passes or is
- * no longer part of the shard. Damaged index files need no marker, because they are deleted and
- * rebuilt.
+ * no longer part of the shard. Damaged index files need no marker, because they are removed. A
+ * shard opens without them, and rebuilds them from its points.
  */
 record ShardIntegrityChecker(Disk disk, Path folder) {
   static final String MARKER = "damaged";
@@ -42,7 +43,8 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
    * if cancelled.
    */
   static boolean verify(Segment segment, Predicate<String> names, BooleanSupplier cancelled) {
-    for (var file : verifiers(segment, names)) {
+    var files = segment.files().entrySet().stream().filter(file -> names.test(file.getKey()));
+    for (var file : files.flatMap(one -> one.getValue().verifier().stream()).toList()) {
       for (int block = 0; block < file.blocks(); block++) {
         if (cancelled.getAsBoolean()) {
           return false;
@@ -51,13 +53,6 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
       }
     }
     return true;
-  }
-
-  private static List<SealedFileVerifier> verifiers(Segment segment, Predicate<String> names) {
-    return segment.files().entrySet().stream()
-        .filter(file -> names.test(file.getKey()))
-        .flatMap(file -> file.getValue().verifier().stream())
-        .toList();
   }
 
   /**
@@ -115,6 +110,60 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
         .verifiers(disk, folder)
         .filter(file -> selected.test(file.path()))
         .forEach(SealedFileVerifier::verifyAllUncached);
+  }
+
+  /** Returns the index file that caused a failure by being damaged or missing, if one did. */
+  Optional<Path> damagedIndex(StorageFailure failure) {
+    boolean isGone = failure instanceof StorageFailure.Lost && isMissing(failure.file());
+    return Optional.of(failure.file())
+        .filter(_ -> isGone || failure instanceof StorageFailure.Corrupt)
+        .filter(file -> SegmentFiles.isDerived(name(file)));
+  }
+
+  boolean isMissing(Path file) {
+    return !disk.exists(file);
+  }
+
+  /** Returns the verifiers of the index files that a manifest lists, smallest file first. */
+  List<SealedFileVerifier> indexesOf(Manifest manifest) {
+    return manifest
+        .verifiers(disk, folder)
+        .filter(file -> SegmentFiles.isDerived(name(file.path())))
+        .sorted(Comparator.comparingLong(file -> file.extent().lengthBytes()))
+        .toList();
+  }
+
+  /**
+   * Deletes an index file of a shard that is not open, with those that are rebuilt with it. Returns
+   * the manifest without them.
+   *
+   * @throws StorageException {@code failure} if it is not caused by an index file of the manifest
+   */
+  Manifest removeIndex(Manifest manifest, StorageException failure) {
+    var file = damagedIndex(failure.failure()).orElseThrow(() -> failure);
+    var rest = removeIndex(manifest, file);
+    if (rest.equals(manifest)) {
+      throw failure;
+    }
+    return rest;
+  }
+
+  /**
+   * Like {@link #removeIndex(Manifest, StorageException)}, but ignores a file that is not listed.
+   */
+  Manifest removeIndex(Manifest manifest, Path file) {
+    for (var segment : manifest.allSegments()) {
+      if (SegmentFiles.folder(folder, segment.number()).equals(file.getParent())) {
+        var names = segment.files().rebuiltWith(name(file));
+        names.forEach(name -> disk.delete(file.resolveSibling(name)));
+        return manifest.withFiles(segment.number(), segment.files().without(names));
+      }
+    }
+    return manifest;
+  }
+
+  static String name(Path file) {
+    return String.valueOf(file.getFileName());
   }
 
   private String relative(Path file) {

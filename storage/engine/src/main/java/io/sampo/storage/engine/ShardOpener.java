@@ -67,24 +67,24 @@ final class ShardOpener {
 
   private static ShardWriter openWithoutDamagedIndexes(
       Path folder, EngineSettings settings, ShardFlusher flush, CollectionConfig config) {
-    var indexes = new DamagedIndexFiles(settings.disk(), folder);
+    var integrity = new ShardIntegrityChecker(settings.disk(), folder);
     var stored = flush.durable();
     var intact = stored;
-    for (var file : indexes.listedIn(stored)) {
-      if (indexes.isMissing(file.path())) {
+    for (var file : integrity.indexesOf(stored)) {
+      if (integrity.isMissing(file.path())) {
         reportRebuild(settings, new StorageFailure.Lost(file.path(), "the file is missing"));
-        intact = indexes.remove(intact, file.path());
+        intact = integrity.removeIndex(intact, file.path());
       }
     }
     var repairs = new ArrayList<VectorRepair>();
     ShardWriter writer = null;
     while (writer == null) {
       try {
-        new ShardIntegrityChecker(settings.disk(), folder).verifyMarked(intact);
+        integrity.verifyMarked(intact);
         intact = ShardUpgrader.upgrade(settings.disk(), folder, intact, repairs);
         writer = openWriter(folder, settings, intact, config);
       } catch (StorageException e) {
-        intact = indexes.remove(intact, e);
+        intact = integrity.removeIndex(intact, e);
         reportRebuild(settings, e.failure());
       }
     }

@@ -49,7 +49,7 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
     Consumer<StorageException> failures =
         failure -> {
           report.accept(failure);
-          if (new DamagedIndexFiles(disk, folder).causeOf(failure.failure()).isEmpty()) {
+          if (new ShardIntegrityChecker(disk, folder).damagedIndex(failure.failure()).isEmpty()) {
             throw failure;
           }
         };

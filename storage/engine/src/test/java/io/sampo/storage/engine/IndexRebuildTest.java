@@ -160,7 +160,7 @@ class IndexRebuildTest {
   private List<Path> indexFiles() throws IOException {
     try (var files = Files.walk(rig.folder())) {
       return files
-          .filter(file -> SegmentFiles.isDerived(DamagedIndexFiles.name(file)))
+          .filter(file -> SegmentFiles.isDerived(ShardIntegrityChecker.name(file)))
           .sorted()
           .toList();
     }
@@ -169,13 +169,13 @@ class IndexRebuildTest {
   /** Returns the names of the index files, without the numbers that a rebuild may change. */
   private List<String> kinds() throws IOException {
     return indexFiles().stream()
-        .map(file -> DamagedIndexFiles.name(file).replaceAll("\\d", ""))
+        .map(file -> ShardIntegrityChecker.name(file).replaceAll("\\d", ""))
         .toList();
   }
 
   private Path file(String prefix) throws IOException {
     return indexFiles().stream()
-        .filter(file -> DamagedIndexFiles.name(file).startsWith(prefix))
+        .filter(file -> ShardIntegrityChecker.name(file).startsWith(prefix))
         .findFirst()
         .orElseThrow();
   }

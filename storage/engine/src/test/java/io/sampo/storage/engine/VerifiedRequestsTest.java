@@ -273,7 +273,7 @@ class VerifiedRequestsTest {
         assertThat(e).hasMessageContaining(file + " is damaged");
         assertThat(reported).containsExactly(file);
       }
-      var kind = DamagedIndexFiles.name(file);
+      var kind = ShardIntegrityChecker.name(file);
       if (SegmentFiles.isDerived(kind) || kind.startsWith("crc-")) {
         assertThat(reported).isEmpty();
       }
@@ -310,7 +310,8 @@ class VerifiedRequestsTest {
   static List<Path> searchedFiles() throws IOException {
     return files().stream()
         .filter(file ->
-            DamagedIndexFiles.name(file).matches("(vector|graph|quantized|postings|means|ends).*"))
+            ShardIntegrityChecker.name(file)
+                .matches("(vector|graph|quantized|postings|means|ends).*"))
         .filter(file -> !file.startsWith("segment-1")) // which a review of the page cache merges
         .toList();
   }
@@ -333,7 +334,9 @@ class VerifiedRequestsTest {
   @Test
   void theFirstSearchDiscardsADamagedGraph() throws IOException {
     var graphs =
-        files().stream().filter(file -> DamagedIndexFiles.name(file).startsWith("graph")).toList();
+        files().stream()
+            .filter(file -> ShardIntegrityChecker.name(file).startsWith("graph"))
+            .toList();
     assertThat(graphs).hasSize(2);
     for (var graph : graphs) {
       check(
@@ -388,7 +391,7 @@ class VerifiedRequestsTest {
     try (var rig = openCopy()) {
       var indexes =
           files().stream()
-              .filter(file -> DamagedIndexFiles.name(file).startsWith("postings"))
+              .filter(file -> ShardIntegrityChecker.name(file).startsWith("postings"))
               .map(rig.folder()::resolve)
               .toList();
       var query = Objects.requireNonNull(point(1).vectors().get("sparse"));
@@ -420,7 +423,7 @@ class VerifiedRequestsTest {
     try (var rig = openCopy()) {
       var checksums =
           files().stream()
-              .filter(file -> DamagedIndexFiles.name(file).startsWith("crc-"))
+              .filter(file -> ShardIntegrityChecker.name(file).startsWith("crc-"))
               .map(rig.folder()::resolve)
               .toList();
       checksums.forEach(LocalDisk.INSTANCE::delete);
