@@ -64,6 +64,7 @@ final class OperationApplier {
   }
 
   private Optional<Rejection> applyChecked(LoggedOperation logged) {
+    new VectorWriteValidator(shard.schema()).check(logged.operation());
     var stamp = logged.stamp();
     switch (logged.operation()) {
       case UpdateOperation.Upsert(var all) -> upsert(all, logged);
@@ -72,7 +73,6 @@ final class OperationApplier {
         return updateVectors(all, logged);
       }
       case UpdateOperation.DeleteVectors(var ids, var names) -> {
-        names.forEach(shard.schema()::require);
         return change(ids, PointWriteTimestamps.vectors(names, stamp), Payload.EMPTY, logged);
       }
       case UpdateOperation.SetPayload(var ids, var payload, var key) -> {
@@ -115,14 +115,7 @@ final class OperationApplier {
     return Optional.empty();
   }
 
-  private void check(Map<String, VectorValue> vectors) {
-    vectors.forEach((name, value) -> shard.schema().require(name).checkWritten(value));
-  }
-
   private void upsert(List<Point> all, LoggedOperation logged) {
-    for (var point : all) {
-      check(point.vectors());
-    }
     var hasTombstones = !shard.tombstones().isEmpty();
     for (var point : lastOfEach(all, Point::id)) {
       points.put(point, logged.stamp(), logged.number(), hasTombstones);
@@ -158,7 +151,6 @@ final class OperationApplier {
   private Optional<Rejection> updateVectors(List<PointVectors> all, LoggedOperation logged) {
     var merged = new LinkedHashMap<PointId, Map<String, VectorValue>>();
     for (var point : all) {
-      check(point.vectors());
       merged.computeIfAbsent(point.id(), _ -> new LinkedHashMap<>()).putAll(point.vectors());
     }
     var unknown = new FirstUnknown();
@@ -212,9 +204,6 @@ final class OperationApplier {
   }
 
   private void merge(List<ReplicatedPoint> states, long operation) {
-    for (var state : states) {
-      check(state.vectors());
-    }
     var seen = new HashSet<PointId>();
     for (var state : states) {
       writeIfRepeated(state.id(), seen, operation);

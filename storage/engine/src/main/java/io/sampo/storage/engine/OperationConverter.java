@@ -80,24 +80,15 @@ public final class OperationConverter {
    * nested key, which only earlier releases log unresolved.
    */
   public boolean isComplete(UpdateOperation operation) {
-    return switch (operation) {
-      case UpdateOperation.Upsert(var points) ->
-          points.stream().allMatch(point -> fit(point.vectors()));
-      case UpdateOperation.UpdateVectors(var points) ->
-          points.stream().allMatch(point -> fit(point.vectors()));
-      case UpdateOperation.MergePoints(var points) ->
-          points.stream().allMatch(point -> fit(point.vectors()));
-      case UpdateOperation.DeleteVectors(_, var names) -> known(names).size() == names.size();
-      case UpdateOperation.SetPayload set -> set.key() == null;
-      case UpdateOperation.DeletePayload delete ->
-          !NestedPayloadEditResolver.isNested(delete.keys());
-      case UpdateOperation.DeletePoints _,
-          UpdateOperation.OverwritePayload _,
-          UpdateOperation.ClearPayload _,
-          UpdateOperation.PutPayloadKeys _,
-          UpdateOperation.OfShard _ ->
-          true;
-    };
+    try {
+      new VectorWriteValidator(schema).check(operation);
+    } catch (RejectedException _) {
+      return false;
+    }
+    if (operation instanceof UpdateOperation.DeletePayload(_, var keys)) {
+      return !NestedPayloadEditResolver.isNested(keys);
+    }
+    return !(operation instanceof UpdateOperation.SetPayload set) || set.key() == null;
   }
 
   /** Repetitions of an id have the same stamp, so a merge could not tell which one is the last. */

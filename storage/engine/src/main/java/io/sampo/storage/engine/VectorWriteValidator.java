@@ -12,18 +12,16 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Validates written vectors against a collection's schema before they reach the WAL, by the same
- * rules that the shards apply.
+ * Validates written vectors against a schema: a collection's before they reach the WAL, and a
+ * shard's before it applies them.
  */
-public final class VectorWriteValidator {
-  private final VectorSchema schema;
-
+public record VectorWriteValidator(VectorSchema schema) {
   public VectorWriteValidator(CollectionParams params) {
     this(VectorShape.of(params));
   }
 
   public VectorWriteValidator(Map<String, VectorShape> shapes) {
-    schema = VectorSchema.of(VectorField.of(shapes));
+    this(VectorSchema.of(VectorField.of(shapes)));
   }
 
   /** Validates all vectors that an operation writes or deletes. */
