@@ -52,6 +52,7 @@ import io.sampo.shard.replication.TombstoneSweeper;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.ExpiryCutoff;
@@ -348,13 +349,16 @@ final class DataPlane {
       PeerClient calls) {
     var budget = settings.diskBudget();
     return new LocalShardEngineFactory(
-        EngineSettings.of(
+        new EngineSettings(
+            LocalDisk.INSTANCE,
             idle.watching(executors.reads()),
             settings.get(StorageKeys.SEARCH_THREADS),
             executors.flushes(),
             executors.background(),
             settings.buildThreads() > settings.backgroundThreads() ? idle : executors.background(),
             settings.buildThreads(),
+            EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
+            EngineSettings.DEFAULT_SEAL_BYTES,
             settings.clock(),
             moving::pausesMerges,
             settings.memory(),

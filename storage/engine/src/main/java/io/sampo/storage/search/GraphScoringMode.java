@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.QuerySimilarityFunction;
-import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import io.sampo.storage.vector.MultivectorMeanPooling;
 import io.sampo.storage.vector.VectorRows;
@@ -111,7 +111,7 @@ public sealed interface GraphScoringMode {
         GraphSearchFilter scope,
         int wanted,
         GraphIndex.Hits hits) {
-      var multi = VectorField.multi(query.vector());
+      var multi = (VectorValue.Multi) query.vector();
       var scorer = scoring.scorers().get();
       var maxSim =
           new QuerySimilarityFunction() {

@@ -1,10 +1,10 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedQuery;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.RowScorer;
-import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -50,7 +50,7 @@ record MaxSimScoring(
   }
 
   private static QuantizedQuery[] quantize(NearestQuery query, QuantizedRows rows) {
-    var multi = VectorField.multi(query.vector());
+    var multi = (VectorValue.Multi) query.vector();
     query.deadline().memory().grow(QUERY_BYTES_PER_DIMENSION * multi.rows() * rows.space().size());
     var parts = new QuantizedQuery[multi.rows()];
     for (int i = 0; i < parts.length; i++) {

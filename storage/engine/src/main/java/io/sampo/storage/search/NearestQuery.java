@@ -65,7 +65,7 @@ public record NearestQuery(
     }
     var weights =
         IdfWeighting.weigh(
-            views, field, VectorField.sparse(vector), search.params().idfCorpus(), deadline);
+            views, field, (VectorValue.Sparse) vector, search.params().idfCorpus(), deadline);
     return new NearestQuery(field, search, weights, minScore, deadline);
   }
 

@@ -9,7 +9,6 @@ import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.field.VectorField;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,7 @@ record QuantizedMultivectorScan(
                 / (double) BinaryQuantizedBlockEncoder.BLOCK
                 / view.bound()
                 * points);
-    return (long) (blocks * VectorField.multi(query.vector()).rows() * BLOCK_NANOS)
+    return (long) (blocks * ((VectorValue.Multi) query.vector()).rows() * BLOCK_NANOS)
         + Math.min(points, 4 * FIRST_PASS_ROWS) * nanosPerPoint;
   }
 
@@ -146,7 +145,7 @@ record QuantizedMultivectorScan(
     Bounds(BinaryQuantizedVectorTable table, float margin) {
       this.table = table;
       this.margin = margin;
-      VectorValue.Multi multi = VectorField.multi(query.vector());
+      var multi = (VectorValue.Multi) query.vector();
       parts = new BinaryQuantizedQuery[multi.rows()];
       centroidSimilarities = new float[parts.length];
       slacks = new float[parts.length];

@@ -14,7 +14,7 @@ final class RecommendQueryRowScorer {
     score = query.score();
     scorers =
         score.vectors().stream()
-            .map(vector -> RowScorer.of(view, slot, query.field(), vector))
+            .map(vector -> view.segment().vectors(slot).scorer(query.field().toQuery(vector)))
             .toArray(RowScorer[]::new);
     similarities = new float[scorers.length];
     bytes = view.segment().vectors(slot).averageBytes();

@@ -131,7 +131,7 @@ record RecommendTopKQuery(
     List<VectorValue> vectors =
         score.vectors().stream()
             .map(field::toQuery)
-            .map(VectorField::sparse)
+            .map(VectorValue.Sparse.class::cast)
             .<VectorValue>map(one -> IdfWeighting.weigh(views, field, one, corpus, deadline))
             .toList();
     return new RecommendTopKQuery(field, search, score.with(vectors), deadline);

@@ -7,7 +7,6 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
-import io.sampo.storage.segment.field.VectorField;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
@@ -40,7 +39,7 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
     this.view = view;
     this.segment = segment;
     this.plan = plan;
-    VectorValue.Sparse weights = VectorField.sparse(query.vector());
+    var weights = (VectorValue.Sparse) query.vector();
     var index = slot.upTo(view.bound(), weights.indices(), query.deadline());
     factors = weights.values();
     postings = new Postings[factors.length];

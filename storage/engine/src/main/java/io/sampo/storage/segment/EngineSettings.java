@@ -1,7 +1,6 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.PageCache;
@@ -64,37 +63,5 @@ public record EngineSettings(
     if (searchParallelism < 1 || buildThreads < 1 || vectorChunkBytes < 1 || sealBytes < 1) {
       throw new IllegalArgumentException("engine sizes must be positive");
     }
-  }
-
-  /** Returns settings with default sizes on the local disk. */
-  public static EngineSettings of(
-      Executor search,
-      int searchParallelism,
-      Executor flush,
-      Executor background,
-      Executor helpers,
-      int buildThreads,
-      InstantSource clock,
-      BooleanSupplier mergesPaused,
-      MemoryBudget memory,
-      PageCache cache,
-      Supplier<UUID> ids,
-      Consumer<StorageFailure> damage) {
-    return new EngineSettings(
-        LocalDisk.INSTANCE,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        DEFAULT_VECTOR_CHUNK_BYTES,
-        DEFAULT_SEAL_BYTES,
-        clock,
-        mergesPaused,
-        memory,
-        cache,
-        ids,
-        damage);
   }
 }

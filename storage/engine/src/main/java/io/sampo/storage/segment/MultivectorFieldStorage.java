@@ -95,7 +95,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   @Override
   public void encode(VectorValue kept, WriteBuffer out) {
-    var multi = VectorField.multi(kept);
+    var multi = (VectorValue.Multi) kept;
     int dimension = multi.dimension();
     for (int from = 0; from < multi.flat().length; from += dimension) {
       var one = Arrays.copyOfRange(multi.flat(), from, from + dimension);
@@ -115,7 +115,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   @Override
   public RowScorer unverifiedScorer(VectorValue query) {
-    var maxSim = new MaxSim(field().distance(), encoding, VectorField.multi(query));
+    var maxSim = new MaxSim(field().distance(), encoding, (VectorValue.Multi) query);
     return row -> maxSim.score(store.get(row));
   }
 
@@ -128,7 +128,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   public long rowScoringNanos(VectorValue query) {
     long scoringCostBytes =
         averageBytes() / strideBytes * encoding.scoringCostBytes(field().size());
-    int scans = MaxSim.countScans(field().distance(), VectorField.multi(query));
+    int scans = MaxSim.countScans(field().distance(), (VectorValue.Multi) query);
     return SearchCostModel.rows(scans, scoringCostBytes, true);
   }
 

@@ -1,8 +1,5 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.segment.field.VectorField;
-
 /** Scores single rows of one segment against one query vector. Not thread-safe. */
 public interface RowScorer {
   /**
@@ -10,13 +7,4 @@ public interface RowScorer {
    * without a common dimension score 0.
    */
   float score(int row);
-
-  /**
-   * Creates a scorer for the vector field at index {@code slot} of the segment.
-   *
-   * @param value the validated query, already IDF-weighted if the field requires it
-   */
-  static RowScorer of(SegmentView view, int slot, VectorField field, VectorValue value) {
-    return view.segment().vectors(slot).scorer(field.toQuery(value));
-  }
 }

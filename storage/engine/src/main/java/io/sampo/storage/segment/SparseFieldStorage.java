@@ -167,7 +167,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
 
   @Override
   public void encode(VectorValue kept, WriteBuffer out) {
-    var sparse = VectorField.sparse(kept);
+    var sparse = (VectorValue.Sparse) kept;
     out.putInts(sparse.indices());
     out.putFloats(sparse.values());
   }
@@ -184,7 +184,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
 
   @Override
   public RowScorer unverifiedScorer(VectorValue query) {
-    var weights = VectorField.sparse(query);
+    var weights = (VectorValue.Sparse) query;
     return row -> rows.dot(row, weights);
   }
 

@@ -165,7 +165,7 @@ final class SparseDamageFinder {
   }
 
   private Sparse value(Location row) {
-    return VectorField.sparse(vectors(row).get(row.row()));
+    return (Sparse) vectors(row).get(row.row());
   }
 
   private VectorFieldStorage vectors(Location row) {

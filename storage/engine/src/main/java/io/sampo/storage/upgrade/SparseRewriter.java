@@ -3,6 +3,7 @@ package io.sampo.storage.upgrade;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
@@ -92,7 +93,7 @@ record SparseRewriter(
     var content = new WriteBuffer(4 << 10);
     var ends = new WriteBuffer(4 << 10);
     for (int row = 0; row < source.rowCount(); row++) {
-      var stored = VectorField.sparse(from.get(row));
+      var stored = (VectorValue.Sparse) from.get(row);
       var finding = findings.getOrDefault(field, Map.of()).get(new Location(source, row));
       var value = finding == null ? stored : finding.apply(stored);
       if (value != null) {

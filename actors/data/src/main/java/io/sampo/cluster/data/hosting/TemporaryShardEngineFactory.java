@@ -2,6 +2,7 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.SegmentedShard;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.schema.CollectionConfig;
@@ -31,13 +32,16 @@ public record TemporaryShardEngineFactory(
     return SegmentedShard.open(
         folder,
         config,
-        EngineSettings.of(
+        new EngineSettings(
+            LocalDisk.INSTANCE,
             reads,
             1,
             Runnable::run,
             _ -> {},
             Runnable::run,
             1,
+            EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
+            EngineSettings.DEFAULT_SEAL_BYTES,
             clock,
             () -> false,
             memory,

@@ -171,25 +171,6 @@ public record VectorField(int number, String name, VectorShape shape) {
 
   /** Unwraps a value that was validated as dense. */
   public static float[] dense(VectorValue checked) {
-    if (checked instanceof VectorValue.Dense(var values)) {
-      return values;
-    }
-    throw new IllegalStateException("not checked: " + checked);
-  }
-
-  /** Casts a value that was validated as a multivector. */
-  public static VectorValue.Multi multi(VectorValue checked) {
-    if (checked instanceof VectorValue.Multi multi) {
-      return multi;
-    }
-    throw new IllegalStateException("not checked: " + checked);
-  }
-
-  /** Casts a value that was validated as sparse. */
-  public static VectorValue.Sparse sparse(VectorValue checked) {
-    if (checked instanceof VectorValue.Sparse sparse) {
-      return sparse;
-    }
-    throw new IllegalStateException("not checked: " + checked);
+    return ((VectorValue.Dense) checked).values();
   }
 }
