@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Takes the manifests of an open shard under its lock, and has the {@link ShardFlusher} make them
  * durable without that lock: as the shard's commit point, or as a snapshot. Thread-safe.
  */
-final class ShardCommitter implements ShardFlusher.Owner {
+final class ShardCommitter {
   private final ShardState state;
   private final ShardWriter writer;
   private final ShardFlusher flusher;
@@ -60,7 +60,7 @@ final class ShardCommitter implements ShardFlusher.Owner {
       // The links are verified on a thread of their own, because all shards share few flush
       // threads.
       return flusher
-          .link(manifest, writer.segments(), folder, this)
+          .link(manifest, writer.segments(), folder, damageHandler::fail)
           .whenCompleteAsync((_, failure) -> reportIfDamaged(failure), Thread.ofVirtual()::start)
           .thenApplyAsync(
               _ -> HardLinkSnapshot.complete(manifest, folder, this::discardIndex),
@@ -163,7 +163,8 @@ final class ShardCommitter implements ShardFlusher.Owner {
     var segments = writer.segments();
     var retired = writer.retired();
     assert Collections.disjoint(segments, retired) : "a flush would delete a segment that it lists";
-    return flusher.start(manifest(replicaState), segments, retired, this);
+    return flusher.start(
+        manifest(replicaState), segments, retired, damageHandler::fail, () -> flushed(retired));
   }
 
   private Manifest manifest(byte[] replicaState) {
@@ -173,13 +174,7 @@ final class ShardCommitter implements ShardFlusher.Owner {
     return writer.manifest(operation, replicaState);
   }
 
-  @Override
-  public void lost(StorageException failure) {
-    damageHandler.fail(failure);
-  }
-
-  @Override
-  public void flushed(List<Segment> gone) {
+  private void flushed(List<Segment> gone) {
     state.runBetweenOperations(() -> {
       writer.released(gone);
       optimizer.resume();

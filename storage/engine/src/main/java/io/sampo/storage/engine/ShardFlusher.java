@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,18 +54,25 @@ final class ShardFlusher {
    * Starts a flush and returns the WAL position that it makes durable. Call under the shard's lock.
    *
    * @param retired segments absent from the manifest, which are deleted afterwards
-   * @param owner notified of the outcome on the flush executor
+   * @param onLost is told of a failed fsync. The on-disk state is then unknown, and a retry would
+   *     falsely succeed because the OS has dropped the dirty pages
+   * @param onFlushed runs on the flush executor once the manifest is durable and the retired
+   *     segments are deleted
    */
   CompletableFuture<Long> start(
-      Manifest manifest, List<Segment> segments, List<Segment> retired, Owner owner) {
+      Manifest manifest,
+      List<Segment> segments,
+      List<Segment> retired,
+      Consumer<StorageException> onLost,
+      Runnable onFlushed) {
     var cleanups = indexFileCleanups(manifest, segments);
     return enqueue(() -> {
       claimRoom();
-      forceOrReport(segments, owner);
+      forceOrReport(segments, onLost);
       replace(manifest);
       cleanups.forEach(Runnable::run);
       retired.forEach(Segment::delete);
-      owner.flushed(retired);
+      onFlushed.run();
     });
   }
 
@@ -89,10 +97,11 @@ final class ShardFlusher {
    * <p>An fsync of the links could not replace this one: Linux does not report a write error to a
    * descriptor that is opened after another has received it.
    */
-  CompletableFuture<Long> link(Manifest manifest, List<Segment> segments, Path into, Owner owner) {
+  CompletableFuture<Long> link(
+      Manifest manifest, List<Segment> segments, Path into, Consumer<StorageException> onLost) {
     return enqueue(() -> {
       claimRoom();
-      forceOrReport(segments, owner);
+      forceOrReport(segments, onLost);
       HardLinkSnapshot.link(folder, manifest, into);
     });
   }
@@ -113,18 +122,6 @@ final class ShardFlusher {
             },
             settings.flush());
     return last;
-  }
-
-  /** Callbacks to the shard about the outcome of a flush. */
-  interface Owner {
-    /**
-     * Reports a failed fsync. The on-disk state is unknown, and a retry would falsely succeed
-     * because the OS has dropped the dirty pages.
-     */
-    void lost(StorageException failure);
-
-    /** Reports that the manifest is durable and the given segments are deleted. */
-    void flushed(List<Segment> gone);
   }
 
   /** Returns true if no flush is running or queued. Thread-safe. */
@@ -154,7 +151,7 @@ final class ShardFlusher {
     var _ = settings.disk().budget(folder).room(DiskBudget.Use.DELETION);
   }
 
-  private void forceOrReport(List<Segment> segments, Owner owner) {
+  private void forceOrReport(List<Segment> segments, Consumer<StorageException> onLost) {
     var before = lost;
     if (before != null) {
       throw new StorageException(before.failure(), before);
@@ -163,7 +160,7 @@ final class ShardFlusher {
       force(segments);
     } catch (StorageException e) {
       lost = e;
-      owner.lost(e);
+      onLost.accept(e);
       throw e;
     }
   }

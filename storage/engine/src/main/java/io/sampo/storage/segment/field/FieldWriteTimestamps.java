@@ -8,8 +8,10 @@ import io.sampo.storage.model.VectorValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The per-field write stamps of a row that differ from the row's own stamp, and the retained
 /// vectors of a deleted point. Stored after the payload, little-endian.
@@ -19,7 +21,14 @@ import java.util.Map;
 /// | 1 | 1 if the payload as a whole has its own stamp |
 /// | 0 or 28 | that stamp: peer, clock, tick, hybrid logical time |
 /// | 4 | number of payload keys; each has a 4-byte length, UTF-8 name and stamp |
-/// | 4 | number of vectors; each has a 4-byte field number, stamp and {@link DeletedPointVectorCodec} entry |
+/// | 4 | number of vectors; each has a 4-byte field number, stamp and tagged value |
+///
+/// | 4-byte tag | followed by |
+/// |---|---|
+/// | -1: no vector, or stored in the row's slot | nothing |
+/// | -2: sparse | 4-byte count, the indices, the weights |
+/// | -3: multivector | 4-byte dimension, 4-byte count, all float32 values |
+/// | otherwise dense; the tag is the dimension | the float32 values |
 ///
 /// Vectors are identified by field number, so that stamps of a dropped vector do not apply to a
 /// later one of the same name.
@@ -27,6 +36,9 @@ import java.util.Map;
 /// @param vectors the retained vectors of a deleted point, by name
 public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, VectorValue> vectors) {
   private static final byte[] NONE = {};
+  private static final int NO_VECTOR = -1;
+  private static final int SPARSE = -2;
+  private static final int MULTI = -3;
 
   /**
    * Encodes per-field write timestamps; the result is empty if all equal the row's own.
@@ -52,7 +64,7 @@ public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, Vect
     out.int32(fields.size());
     for (var field : fields) {
       put(stamps.ofVector(field.name()), out.int32(field.number()));
-      DeletedPointVectorCodec.put(hidden.get(field.name()), out);
+      put(hidden.get(field.name()), out);
     }
     return out.toBytes();
   }
@@ -79,7 +91,7 @@ public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, Vect
     var whole = in.get() == 0 ? null : stamp(in);
     var keys = new HashMap<String, Stamp>();
     for (int i = in.getInt(); i > 0; i--) {
-      var name = new byte[DeletedPointVectorCodec.fitting(in.getInt(), 1, in)];
+      var name = new byte[fitting(in.getInt(), 1, in)];
       in.get(name);
       keys.put(new String(name, StandardCharsets.UTF_8), stamp(in));
     }
@@ -88,7 +100,7 @@ public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, Vect
     for (int i = in.getInt(); i > 0; i--) {
       var field = schema.find(in.getInt());
       var stamp = stamp(in);
-      var vector = DeletedPointVectorCodec.get(in);
+      var vector = vector(in);
       if (field != null) {
         vectors.put(field.name(), stamp);
         if (vector != null) {
@@ -98,5 +110,61 @@ public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, Vect
     }
     return new FieldWriteTimestamps(
         new PointWriteTimestamps(existence, alive, whole, keys, vectors), hidden);
+  }
+
+  private static void put(@Nullable VectorValue vector, ByteWriter out) {
+    switch (vector) {
+      case null -> out.int32(NO_VECTOR);
+      case VectorValue.Dense(var values) -> put(values, out.int32(values.length));
+      case VectorValue.Sparse(var indices, var values) -> {
+        out.int32(SPARSE).int32(indices.length);
+        Arrays.stream(indices).forEach(out::int32);
+        put(values, out);
+      }
+      case VectorValue.Pending pending -> throw pending.unresolved();
+      case VectorValue.Multi(var flat, var dimension) ->
+          put(flat, out.int32(MULTI).int32(dimension).int32(flat.length));
+    }
+  }
+
+  private static void put(float[] values, ByteWriter out) {
+    for (float value : values) {
+      out.int32(Float.floatToRawIntBits(value));
+    }
+  }
+
+  private static @Nullable VectorValue vector(ByteBuffer in) {
+    int kind = in.getInt();
+    return switch (kind) {
+      case NO_VECTOR -> null;
+      case SPARSE -> {
+        var indices = new int[fitting(in.getInt(), Integer.BYTES, in)];
+        in.asIntBuffer().get(indices);
+        in.position(in.position() + indices.length * Integer.BYTES);
+        yield new VectorValue.Sparse(indices, floats(indices.length, in));
+      }
+      case MULTI -> {
+        int dimension = in.getInt();
+        yield new VectorValue.Multi(floats(in.getInt(), in), dimension);
+      }
+      default -> new VectorValue.Dense(floats(kind, in));
+    };
+  }
+
+  /**
+   * Checks that the buffer has enough bytes left for {@code count} elements, and returns the count.
+   */
+  private static int fitting(int count, int elementBytes, ByteBuffer in) {
+    if (count < 0 || count > in.remaining() / elementBytes) {
+      throw new IllegalArgumentException("the field timestamps of a row are truncated");
+    }
+    return count;
+  }
+
+  private static float[] floats(int count, ByteBuffer in) {
+    var values = new float[fitting(count, Float.BYTES, in)];
+    in.asFloatBuffer().get(values);
+    in.position(in.position() + count * Float.BYTES);
+    return values;
   }
 }
