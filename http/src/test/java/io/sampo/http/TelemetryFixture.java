@@ -25,6 +25,7 @@ import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -261,7 +262,22 @@ public final class TelemetryFixture {
                     Map.of(
                         JsonPath.parse("color").orElseThrow(),
                         new FieldIndexStats(FieldSchema.of(FieldSchema.FieldType.KEYWORD), 30)))),
-            new Usage(1, 2, 3, 4, 5, 6, 7)),
+            new Usage(
+                Map.of(
+                    Counter.VECTOR_IO_READ,
+                    1L,
+                    Counter.VECTOR_IO_WRITE,
+                    2L,
+                    Counter.PAYLOAD_IO_READ,
+                    3L,
+                    Counter.PAYLOAD_IO_WRITE,
+                    4L,
+                    Counter.PAYLOAD_INDEX_IO_READ,
+                    5L,
+                    Counter.PAYLOAD_INDEX_IO_WRITE,
+                    6L,
+                    Counter.CPU,
+                    7L))),
         9,
         77,
         new VersionVectorSummary(7, new UUID(0, 1)));

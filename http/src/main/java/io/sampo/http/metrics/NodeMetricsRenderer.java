@@ -9,8 +9,8 @@ import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.monitoring.TelemetryApi.View;
 import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.shard.ShardStats;
-import io.sampo.storage.shard.ShardStats.Usage;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -232,18 +232,18 @@ public final class NodeMetricsRenderer {
   }
 
   private void usage() {
-    usage("cpu", "Bytes of vectors scored against queries.", Usage::vectorBytesCompared);
-    usage("payload_io_read", "Bytes of payloads read.", Usage::payloadBytesRead);
-    usage("payload_io_write", "Bytes of payloads written.", Usage::payloadBytesWritten);
-    usage("payload_index_io_read", "Bytes of payload indexes read.", Usage::indexBytesRead);
-    usage("payload_index_io_write", "Bytes of payload indexes written.", Usage::indexBytesWritten);
-    usage("vector_io_read", "Bytes of vectors read.", Usage::vectorBytesRead);
-    usage("vector_io_write", "Bytes of vectors written.", Usage::vectorBytesWritten);
+    usage(Counter.CPU, "Bytes of vectors scored against queries.");
+    usage(Counter.PAYLOAD_IO_READ, "Bytes of payloads read.");
+    usage(Counter.PAYLOAD_IO_WRITE, "Bytes of payloads written.");
+    usage(Counter.PAYLOAD_INDEX_IO_READ, "Bytes of payload indexes read.");
+    usage(Counter.PAYLOAD_INDEX_IO_WRITE, "Bytes of payload indexes written.");
+    usage(Counter.VECTOR_IO_READ, "Bytes of vectors read.");
+    usage(Counter.VECTOR_IO_WRITE, "Bytes of vectors written.");
   }
 
-  private void usage(String what, String help, ToLongFunction<Usage> figure) {
-    var family = out.counter("collection_hardware_metric_" + what, help);
-    sums(family, local -> figure.applyAsLong(local.stats().usage()));
+  private void usage(Counter counter, String help) {
+    var family = out.counter("collection_hardware_metric_" + counter.label(), help);
+    sums(family, local -> local.stats().usage().of(counter));
   }
 
   private void process(ProcessTelemetry process) {

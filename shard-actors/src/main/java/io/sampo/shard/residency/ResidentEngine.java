@@ -5,6 +5,7 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -191,7 +192,7 @@ public final class ResidentEngine {
   }
 
   public long searchedBytes() {
-    return describe(ShardEngine::searchedBytes, _ -> 0L) + earlier.usage().vectorBytesCompared();
+    return describe(ShardEngine::searchedBytes, _ -> 0L) + earlier.usage().of(Counter.CPU);
   }
 
   /**

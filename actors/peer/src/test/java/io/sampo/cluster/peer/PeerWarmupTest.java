@@ -12,6 +12,7 @@ import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -25,7 +26,6 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.shard.ProfileRecorder;
-import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +101,7 @@ class PeerWarmupTest {
     return peers.stream()
         .flatMap(peer -> peer.node().dataPlane().registry.resident().values().stream())
         .map(replica -> replica.stats().engine().usage())
-        .mapToLong(ShardStats.Usage::vectorBytesCompared)
+        .mapToLong(usage -> usage.of(Counter.CPU))
         .sum();
   }
 

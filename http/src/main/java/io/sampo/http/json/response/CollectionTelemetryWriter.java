@@ -7,6 +7,7 @@ import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the per-collection part of the telemetry. */
@@ -223,18 +223,9 @@ record CollectionTelemetryWriter(int level, TelemetryAnonymizationMode anonymity
 
   /** Writes the hardware usage counters, summed over the replicas. */
   void usage(List<Local> replicas, JsonObjectWriter members) throws IOException {
-    members
-        .field("cpu", sum(replicas, usage -> usage.vectorBytesCompared()))
-        .field("payload_io_read", sum(replicas, usage -> usage.payloadBytesRead()))
-        .field("payload_io_write", sum(replicas, usage -> usage.payloadBytesWritten()))
-        .field("payload_index_io_read", sum(replicas, usage -> usage.indexBytesRead()))
-        .field("payload_index_io_write", sum(replicas, usage -> usage.indexBytesWritten()))
-        .field("vector_io_read", sum(replicas, usage -> usage.vectorBytesRead()))
-        .field("vector_io_write", sum(replicas, usage -> usage.vectorBytesWritten()));
-  }
-
-  private long sum(List<Local> replicas, ToLongFunction<ShardStats.Usage> figure) {
-    return anonymity.count(
-        replicas.stream().mapToLong(local -> figure.applyAsLong(local.stats().usage())).sum());
+    for (var counter : Counter.values()) {
+      long bytes = replicas.stream().mapToLong(local -> local.stats().usage().of(counter)).sum();
+      members.field(counter.label(), anonymity.count(bytes));
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Rejection;
@@ -557,7 +558,7 @@ public final class SegmentedShard implements ShardEngine {
         optimizer.running(),
         optimizer.ended(),
         damageHandler.run(() -> state.read(SegmentStatsCollector::read)),
-        writer.usage().usage(),
+        ShardStats.Usage.from(writer.usage()::total),
         optimizer.report(),
         tombstones());
   }
@@ -569,7 +570,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public long searchedBytes() {
-    return writer.usage().usage().vectorBytesCompared();
+    return writer.usage().total(Counter.CPU);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.sampo.storage.segment;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;
-import io.sampo.storage.shard.ShardStats;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -37,16 +36,9 @@ public final class ShardIoUsageMeter {
         : new ShardIoUsageMeter(sums, request);
   }
 
-  /** Returns the I/O and CPU usage totals that threads have reported so far. */
-  public ShardStats.Usage usage() {
-    return new ShardStats.Usage(
-        of(Counter.VECTOR_IO_READ).sum(),
-        of(Counter.VECTOR_IO_WRITE).sum(),
-        of(Counter.PAYLOAD_IO_READ).sum(),
-        of(Counter.PAYLOAD_IO_WRITE).sum(),
-        of(Counter.PAYLOAD_INDEX_IO_READ).sum(),
-        of(Counter.PAYLOAD_INDEX_IO_WRITE).sum(),
-        of(Counter.CPU).sum());
+  /** Returns the bytes that threads have reported so far. */
+  public long total(Counter counter) {
+    return of(counter).sum();
   }
 
   private LongAdder of(Counter counter) {

@@ -2,6 +2,7 @@ package io.sampo.storage.shard;
 
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardSchema;
@@ -141,7 +142,7 @@ public interface ShardEngine extends AutoCloseable {
 
   /** Returns the bytes of the vectors that searches have scored. Cheap and thread-safe. */
   default long searchedBytes() {
-    return stats().usage().vectorBytesCompared();
+    return stats().usage().of(Counter.CPU);
   }
 
   /** Returns the payload indexes that failed to load, with the reasons. Cheap and thread-safe. */

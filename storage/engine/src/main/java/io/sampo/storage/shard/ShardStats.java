@@ -1,5 +1,6 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,35 +180,21 @@ public record ShardStats(
 
   /**
    * Bytes that the shard has read and written since it was opened, for any purpose including WAL
-   * replay and merges. Checksum verification and mapping are not counted.
-   *
-   * @param vectorBytesRead vectors read individually, for responses or to be copied
-   * @param vectorBytesWritten includes zero padding for missing vectors
-   * @param payloadBytesRead stored payload bytes, including filter evaluation and tombstones
-   * @param payloadBytesWritten stored payload bytes, including tombstones
-   * @param indexBytesRead payload indexes loaded when segments were opened
-   * @param indexBytesWritten payload indexes of merged segments
-   * @param vectorBytesCompared vectors scored against queries; not included in those read
+   * replay and merges. Checksum verification and mapping are not counted. Vectors count as read if
+   * they go into a response or are copied, and as {@link Counter#CPU} if they are scored. Written
+   * vectors include zero padding for missing ones, and payloads include those of tombstones.
    */
-  public record Usage(
-      long vectorBytesRead,
-      long vectorBytesWritten,
-      long payloadBytesRead,
-      long payloadBytesWritten,
-      long indexBytesRead,
-      long indexBytesWritten,
-      long vectorBytesCompared) {
-    public static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0, 0);
+  public record Usage(Map<Counter, Long> bytes) {
+    public static final Usage NONE = from(_ -> 0);
 
-    Usage plus(Usage other) {
+    public static Usage from(ToLongFunction<Counter> totals) {
       return new Usage(
-          vectorBytesRead + other.vectorBytesRead,
-          vectorBytesWritten + other.vectorBytesWritten,
-          payloadBytesRead + other.payloadBytesRead,
-          payloadBytesWritten + other.payloadBytesWritten,
-          indexBytesRead + other.indexBytesRead,
-          indexBytesWritten + other.indexBytesWritten,
-          vectorBytesCompared + other.vectorBytesCompared);
+          Stream.of(Counter.values())
+              .collect(Collectors.toUnmodifiableMap(counter -> counter, totals::applyAsLong)));
+    }
+
+    public long of(Counter counter) {
+      return bytes.getOrDefault(counter, 0L);
     }
   }
 
@@ -215,7 +204,7 @@ public record ShardStats(
         runningOptimizations,
         optimizations.after(earlier.optimizations),
         segments,
-        usage.plus(earlier.usage),
+        Usage.from(counter -> usage.of(counter) + earlier.usage.of(counter)),
         optimizer,
         tombstones);
   }

@@ -3,6 +3,7 @@ package io.sampo.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -39,7 +40,7 @@ class AbsentVectorsTest {
       rig.apply(new UpdateOperation.Upsert(points));
 
       // Gaps of one or two vectors cannot hold a block, so they are written.
-      assertThat(rig.engine().stats().usage().vectorBytesWritten())
+      assertThat(rig.engine().stats().usage().of(Counter.VECTOR_IO_WRITE))
           .isLessThan(2L * POINTS * SIZE * Float.BYTES);
       rig.flush();
       rig.reopen();
@@ -62,12 +63,12 @@ class AbsentVectorsTest {
     try (var rig = new EngineHarness(folder, config)) {
       rig.apply(new UpdateOperation.Upsert(points));
       for (int deleted = 0; deleted < 2; deleted++) { // the second merge has a grouped source
-        long before = rig.engine().stats().usage().vectorBytesWritten();
+        long before = rig.engine().stats().usage().of(Counter.VECTOR_IO_WRITE);
         rig.apply(new UpdateOperation.DeletePoints(SegmentedShardTest.ids(deleted)));
         var _ = rig.engine().vacuum();
         rig.runBackground();
 
-        long written = rig.engine().stats().usage().vectorBytesWritten() - before;
+        long written = rig.engine().stats().usage().of(Counter.VECTOR_IO_WRITE) - before;
         assertThat(written).isCloseTo((long) POINTS * SIZE * Float.BYTES, withinPercentage(5));
       }
       rig.flush();

@@ -7,6 +7,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
@@ -176,13 +177,13 @@ class ExpiredPointsTest {
   }
 
   private static long bytesReadByCount(EngineHarness shard, long second) {
-    long before = shard.engine().stats().usage().payloadBytesRead();
+    long before = shard.engine().stats().usage().of(Counter.PAYLOAD_IO_READ);
     shard
         .engine()
         .view()
         .withoutExpired(cutoff(AT, second))
         .readSync(new ShardReadRequest.Count(Filter.ALL, true), LATE);
-    return shard.engine().stats().usage().payloadBytesRead() - before;
+    return shard.engine().stats().usage().of(Counter.PAYLOAD_IO_READ) - before;
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
@@ -90,7 +91,7 @@ class PayloadUpdateTest {
   void changingAllPayloadsKeepsVectorsAndGraphAndGivesTheSpaceBack() throws IOException {
     try (var rig = indexedShard(null)) {
       var graphFile = Files.createLink(folder.resolve("first-graph"), graph(rig).file().path());
-      long vectorBytes = rig.engine().stats().usage().vectorBytesWritten();
+      long vectorBytes = rig.engine().stats().usage().of(Counter.VECTOR_IO_WRITE);
       long diskBytes = indexed(rig).segment().diskBytes();
 
       for (var tag : List.of("one", "two", "six")) {
@@ -99,7 +100,7 @@ class PayloadUpdateTest {
         rig.flush();
       }
 
-      assertThat(rig.engine().stats().usage().vectorBytesWritten()).isEqualTo(vectorBytes);
+      assertThat(rig.engine().stats().usage().of(Counter.VECTOR_IO_WRITE)).isEqualTo(vectorBytes);
       rig.reopen();
       assertThat(Files.isSameFile(graph(rig).file().path(), graphFile)).isTrue();
       assertThat(indexed(rig).segment().diskBytes()).isEqualTo(diskBytes);

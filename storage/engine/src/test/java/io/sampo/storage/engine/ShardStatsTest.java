@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.io.ScriptedDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
@@ -247,30 +248,31 @@ class ShardStatsTest {
       rig.apply(new UpdateOperation.CreateFieldIndex(N, FieldSchema.of(FieldType.INTEGER)));
       fill(rig);
       var written = usage(rig);
-      assertThat(written.payloadBytesWritten()).isEqualTo(800 * PAYLOAD_BYTES);
-      assertThat(written.payloadBytesRead()).isZero();
-      assertThat(written.vectorBytesRead()).isZero();
-      assertThat(written.indexBytesWritten()).isZero();
+      assertThat(written.of(Counter.PAYLOAD_IO_WRITE)).isEqualTo(800 * PAYLOAD_BYTES);
+      assertThat(written.of(Counter.PAYLOAD_IO_READ)).isZero();
+      assertThat(written.of(Counter.VECTOR_IO_READ)).isZero();
+      assertThat(written.of(Counter.PAYLOAD_INDEX_IO_WRITE)).isZero();
       rig.runBackground();
 
       var rewritten = usage(rig);
       // Payloads are read once to copy them and once to index them.
-      assertThat(rewritten.payloadBytesRead())
-          .isEqualTo(2 * (rewritten.payloadBytesWritten() - written.payloadBytesWritten()))
+      assertThat(rewritten.of(Counter.PAYLOAD_IO_READ))
+          .isEqualTo(
+              2 * (rewritten.of(Counter.PAYLOAD_IO_WRITE) - written.of(Counter.PAYLOAD_IO_WRITE)))
           .isPositive();
-      assertThat(rewritten.vectorBytesRead()).isPositive();
+      assertThat(rewritten.of(Counter.VECTOR_IO_READ)).isPositive();
       // Zeros are written in place of a missing vector, but never read.
-      assertThat(rewritten.vectorBytesWritten() - written.vectorBytesWritten())
-          .isGreaterThan(rewritten.vectorBytesRead());
-      assertThat(rewritten.indexBytesWritten()).isPositive();
-      assertThat(rewritten.indexBytesRead()).isZero();
+      assertThat(rewritten.of(Counter.VECTOR_IO_WRITE) - written.of(Counter.VECTOR_IO_WRITE))
+          .isGreaterThan(rewritten.of(Counter.VECTOR_IO_READ));
+      assertThat(rewritten.of(Counter.PAYLOAD_INDEX_IO_WRITE)).isPositive();
+      assertThat(rewritten.of(Counter.PAYLOAD_INDEX_IO_READ)).isZero();
 
       rig.flush();
       rig.reopen();
       var reopened = usage(rig);
-      assertThat(reopened.indexBytesRead()).isZero();
-      assertThat(reopened.payloadBytesWritten()).isZero();
-      assertThat(reopened.vectorBytesWritten()).isZero();
+      assertThat(reopened.of(Counter.PAYLOAD_INDEX_IO_READ)).isZero();
+      assertThat(reopened.of(Counter.PAYLOAD_IO_WRITE)).isZero();
+      assertThat(reopened.of(Counter.VECTOR_IO_WRITE)).isZero();
       assertThat(rig.engine().stats().optimizations()).isEqualTo(Optimizations.NONE);
     }
   }
@@ -279,12 +281,18 @@ class ShardStatsTest {
   void operationsCountWhatTheyReadAndWrite() {
     try (var rig = four()) {
       assertThat(usage(rig))
-          .isEqualTo(new Usage(0, 4 * A_BYTES + 3 * B_BYTES, 0, 3 * PAYLOAD_BYTES, 0, 0, 0));
+          .isEqualTo(
+              Usage.from(counter ->
+                  switch (counter) {
+                    case VECTOR_IO_WRITE -> 4 * A_BYTES + 3 * B_BYTES;
+                    case PAYLOAD_IO_WRITE -> 3 * PAYLOAD_BYTES;
+                    default -> 0;
+                  }));
 
       rig.apply(new UpdateOperation.ClearPayload(ids(1)));
-      assertThat(usage(rig).vectorBytesRead()).isZero();
-      assertThat(usage(rig).vectorBytesWritten()).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
-      assertThat(usage(rig).payloadBytesRead()).isEqualTo(PAYLOAD_BYTES);
+      assertThat(usage(rig).of(Counter.VECTOR_IO_READ)).isZero();
+      assertThat(usage(rig).of(Counter.VECTOR_IO_WRITE)).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
+      assertThat(usage(rig).of(Counter.PAYLOAD_IO_READ)).isEqualTo(PAYLOAD_BYTES);
     }
   }
 
@@ -294,16 +302,16 @@ class ShardStatsTest {
       var view = rig.engine().view();
 
       view.retrieve(ids(1, 4, 9), PayloadSelector.ALL, VectorSelector.NONE, EngineHarness.LATE);
-      assertThat(usage(rig).payloadBytesRead()).isEqualTo(PAYLOAD_BYTES);
-      assertThat(usage(rig).vectorBytesRead()).isZero();
+      assertThat(usage(rig).of(Counter.PAYLOAD_IO_READ)).isEqualTo(PAYLOAD_BYTES);
+      assertThat(usage(rig).of(Counter.VECTOR_IO_READ)).isZero();
 
       view.scroll(null, 10, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL, LATE);
-      assertThat(usage(rig).payloadBytesRead()).isEqualTo(PAYLOAD_BYTES);
-      assertThat(usage(rig).vectorBytesRead()).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
+      assertThat(usage(rig).of(Counter.PAYLOAD_IO_READ)).isEqualTo(PAYLOAD_BYTES);
+      assertThat(usage(rig).of(Counter.VECTOR_IO_READ)).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
 
       view.digest(LATE);
-      assertThat(usage(rig).payloadBytesRead()).isEqualTo(4 * PAYLOAD_BYTES);
-      assertThat(usage(rig).vectorBytesRead()).isEqualTo(8 * A_BYTES + 6 * B_BYTES);
+      assertThat(usage(rig).of(Counter.PAYLOAD_IO_READ)).isEqualTo(4 * PAYLOAD_BYTES);
+      assertThat(usage(rig).of(Counter.VECTOR_IO_READ)).isEqualTo(8 * A_BYTES + 6 * B_BYTES);
     }
   }
 
@@ -311,13 +319,13 @@ class ShardStatsTest {
   void aFilterCountsThePayloadsThatItLooksAt() {
     try (var rig = four()) {
       assertThat(rig.engine().view().count(isOne(), true, LATE)).isEqualTo(3);
-      assertThat(usage(rig).payloadBytesRead()).isEqualTo(3 * PAYLOAD_BYTES);
+      assertThat(usage(rig).of(Counter.PAYLOAD_IO_READ)).isEqualTo(3 * PAYLOAD_BYTES);
 
       rig.apply(new UpdateOperation.CreateFieldIndex(N, FieldSchema.of(FieldType.INTEGER)));
-      var built = usage(rig).payloadBytesRead();
+      var built = usage(rig).of(Counter.PAYLOAD_IO_READ);
       assertThat(built).isEqualTo(6 * PAYLOAD_BYTES);
       assertThat(rig.engine().view().count(isOne(), true, LATE)).isEqualTo(3);
-      assertThat(usage(rig).payloadBytesRead()).isEqualTo(built);
+      assertThat(usage(rig).of(Counter.PAYLOAD_IO_READ)).isEqualTo(built);
     }
   }
 
@@ -325,15 +333,15 @@ class ShardStatsTest {
   void aSearchCountsTheVectorsThatItCompares() {
     try (var rig = four()) {
       rig.search("a", new float[2], 1);
-      assertThat(usage(rig).vectorBytesCompared()).isEqualTo(4 * A_BYTES);
+      assertThat(usage(rig).of(Counter.CPU)).isEqualTo(4 * A_BYTES);
 
       rig.search("b", new float[3], 1);
-      assertThat(usage(rig).vectorBytesCompared()).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
+      assertThat(usage(rig).of(Counter.CPU)).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
 
       var one = Filter.must(new Condition.HasId(Set.of(PointId.num(2))));
       rig.search("a", new float[2], one, null, 1);
-      assertThat(usage(rig).vectorBytesCompared()).isEqualTo(5 * A_BYTES + 3 * B_BYTES);
-      assertThat(usage(rig).vectorBytesRead()).isZero();
+      assertThat(usage(rig).of(Counter.CPU)).isEqualTo(5 * A_BYTES + 3 * B_BYTES);
+      assertThat(usage(rig).of(Counter.VECTOR_IO_READ)).isZero();
     }
   }
 }

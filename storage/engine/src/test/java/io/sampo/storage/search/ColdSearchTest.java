@@ -10,6 +10,7 @@ import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.memory.Eviction;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
@@ -279,6 +280,6 @@ class ColdSearchTest {
   }
 
   private static long payloadBytesRead(RecallHarness rig) {
-    return rig.engine().engine().stats().usage().payloadBytesRead();
+    return rig.engine().engine().stats().usage().of(Counter.PAYLOAD_IO_READ);
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
@@ -135,7 +136,7 @@ class ExampleSearchTest {
   }
 
   private long compared() {
-    return rig.engine().stats().usage().vectorBytesCompared();
+    return rig.engine().stats().usage().of(Counter.CPU);
   }
 
   @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -79,7 +80,7 @@ class IndexSettingsTest {
   }
 
   private static long comparedBytes(EngineHarness shard) {
-    return shard.engine().stats().usage().vectorBytesCompared();
+    return shard.engine().stats().usage().of(Counter.CPU);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
@@ -58,7 +59,7 @@ class NarrowScrollTest {
       rig.apply(new UpdateOperation.DeletePoints(List.of(PointId.num(150))));
       var view = rig.engine().view();
 
-      long atStart = view.usage().usage().payloadBytesRead();
+      long atStart = view.usage().total(Counter.PAYLOAD_IO_READ);
       var page =
           view.scroll(
               PointId.num(100),
@@ -67,9 +68,9 @@ class NarrowScrollTest {
               PayloadSelector.NONE,
               VectorSelector.NONE,
               EngineHarness.LATE);
-      long afterScroll = view.usage().usage().payloadBytesRead();
+      long afterScroll = view.usage().total(Counter.PAYLOAD_IO_READ);
       view.count(FILTER, true, EngineHarness.LATE);
-      long allCandidates = view.usage().usage().payloadBytesRead() - afterScroll;
+      long allCandidates = view.usage().total(Counter.PAYLOAD_IO_READ) - afterScroll;
 
       assertThat(page)
           .extracting(PointRecord::id)

@@ -6,6 +6,7 @@ import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -212,7 +213,7 @@ final class PassageShard implements AutoCloseable {
   }
 
   long payloadBytesRead() {
-    return rig.engine().view().usage().usage().payloadBytesRead();
+    return rig.engine().view().usage().total(Counter.PAYLOAD_IO_READ);
   }
 
   private boolean matches(Selection selection, int id) {

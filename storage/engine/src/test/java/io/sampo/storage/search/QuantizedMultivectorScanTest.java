@@ -6,6 +6,7 @@ import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
@@ -96,9 +97,9 @@ class QuantizedMultivectorScanTest {
   }
 
   private long compared(EngineHarness rig, SearchParams params) {
-    long before = rig.engine().stats().usage().vectorBytesCompared();
+    long before = rig.engine().stats().usage().of(Counter.CPU);
     search(rig, multi(), Filter.ALL, params);
-    return rig.engine().stats().usage().vectorBytesCompared() - before;
+    return rig.engine().stats().usage().of(Counter.CPU) - before;
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.engine.Folders;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
@@ -284,9 +285,9 @@ class QuantizedSearchTest {
   }
 
   private long bytesOf(ShardVectorSearchRequest search) {
-    long before = rig.engine().stats().usage().vectorBytesCompared();
+    long before = rig.engine().stats().usage().of(Counter.CPU);
     var _ = rig.searching(search).join();
-    return rig.engine().stats().usage().vectorBytesCompared() - before;
+    return rig.engine().stats().usage().of(Counter.CPU) - before;
   }
 
   @ParameterizedTest

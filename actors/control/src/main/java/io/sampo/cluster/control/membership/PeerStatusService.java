@@ -18,6 +18,7 @@ import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardInfo;
@@ -334,7 +335,7 @@ public final class PeerStatusService {
         stats.points(),
         stats.vectors(),
         byName,
-        stats.usage().vectorBytesCompared(),
+        stats.usage().of(Counter.CPU),
         history);
   }
 }

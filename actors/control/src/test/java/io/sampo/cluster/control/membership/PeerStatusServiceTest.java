@@ -16,6 +16,7 @@ import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.Distance;
@@ -128,7 +129,8 @@ class PeerStatusServiceTest {
             Map.of());
     var rewrites = new Optimizations(1, 6, Duration.ZERO, null);
     var stats =
-        new ShardStats(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));
+        new ShardStats(
+            0, rewrites, List.of(sealed, appendable), new Usage(Map.of(Counter.CPU, 99L)));
     var history = new VersionVectorSummary(3, new UUID(1, 2));
     var info =
         new ShardInfo(
