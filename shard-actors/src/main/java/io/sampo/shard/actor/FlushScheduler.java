@@ -4,7 +4,6 @@ import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.wal.WalApplyWorker;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,9 +171,9 @@ final class FlushScheduler {
    * Takes a point-in-time copy of the engine's files, and stores it in {@code folder} together with
    * {@code state}.
    */
-  CompletionStage<ShardSnapshotFiles> freeze(ReplicaFsmState state, Path folder) {
+  CompletionStage<Path> freeze(ReplicaFsmState state, Path folder) {
     var bytes = ReplicaStateCodec.write(state);
-    var frozen = new CompletableFuture<CompletionStage<ShardSnapshotFiles>>();
+    var frozen = new CompletableFuture<CompletionStage<Path>>();
     worker.runAfterPending(() -> frozen.complete(replica.engine().freeze(folder, bytes)));
     return frozen.thenCompose(stage -> stage);
   }

@@ -5,7 +5,6 @@ import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.residency.ResidentEngine;
 import io.sampo.storage.shard.LinkLender;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,22 +30,21 @@ record LocalReplicaFiles(
   }
 
   @Override
-  public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
+  public CompletionStage<Path> freeze(Path folder) {
     if (engine.isResident() || status.isClosed()) {
       return freezeOpen(folder);
     }
     return host.freezeClosed(id, folder)
         .thenCompose(linked ->
             linked
-                .<CompletionStage<ShardSnapshotFiles>>map(CompletableFuture::completedFuture)
+                .<CompletionStage<Path>>map(CompletableFuture::completedFuture)
                 .orElseGet(() -> freezeOpen(folder)));
   }
 
-  private CompletionStage<ShardSnapshotFiles> freezeOpen(Path folder) {
+  private CompletionStage<Path> freezeOpen(Path folder) {
     return whileOpen(() ->
         mailbox
-            .<CompletionStage<ShardSnapshotFiles>>ask(
-                frozen -> new ShardReplica.Command.Freeze(folder, frozen))
+            .<CompletionStage<Path>>ask(frozen -> new ShardReplica.Command.Freeze(folder, frozen))
             .thenCompose(frozen -> frozen));
   }
 

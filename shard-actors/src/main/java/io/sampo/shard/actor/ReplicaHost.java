@@ -1,7 +1,6 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -15,5 +14,5 @@ public interface ReplicaHost {
   void started(ReplicaId id);
 
   /** Links a closed replica's files into a directory. Responds with empty if it must be opened. */
-  CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into);
+  CompletionStage<Optional<Path>> freezeClosed(ReplicaId id, Path into);
 }

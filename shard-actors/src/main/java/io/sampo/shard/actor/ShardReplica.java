@@ -7,7 +7,6 @@ import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +113,7 @@ public final class ShardReplica
         implements Command {}
 
     /** Copies the engine's files to {@code folder} once all earlier operations are applied. */
-    record Freeze(Path folder, CompletableFuture<CompletionStage<ShardSnapshotFiles>> frozen)
+    record Freeze(Path folder, CompletableFuture<CompletionStage<Path>> frozen)
         implements Command {}
 
     /** Flushes and truncates the WAL, and responds with the state that is then on disk. */

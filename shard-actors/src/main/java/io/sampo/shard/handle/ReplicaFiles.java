@@ -1,7 +1,6 @@
 package io.sampo.shard.handle;
 
 import io.sampo.storage.shard.LinkLender;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,7 @@ public interface ReplicaFiles {
   <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work);
 
   /** Takes a point-in-time copy of the shard's files in {@code folder}, with all logged writes. */
-  CompletionStage<ShardSnapshotFiles> freeze(Path folder);
+  CompletionStage<Path> freeze(Path folder);
 
   /**
    * Opens the replica, and has it verify a block that a copy has found damaged, and act on the

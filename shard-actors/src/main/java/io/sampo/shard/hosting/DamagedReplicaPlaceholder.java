@@ -18,7 +18,6 @@ import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardInfo;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -193,7 +192,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String reason, boolean isBl
   }
 
   @Override
-  public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
+  public CompletionStage<Path> freeze(Path folder) {
     return rejectedLater("create snapshot");
   }
 

@@ -9,7 +9,6 @@ import io.sampo.shard.residency.ReplicaSummary;
 import io.sampo.shard.residency.ResidencyScheduler;
 import io.sampo.shard.residency.ResidentEngine;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +57,7 @@ record ResidencyController(
       List<ReplicaLifecycleState> replicas, Map<ReplicaId, ReplicaSummary.Stored> found)
       implements Message {}
 
-  private record Freeze(
-      ReplicaId id, Path into, CompletableFuture<Optional<ShardSnapshotFiles>> files)
+  private record Freeze(ReplicaId id, Path into, CompletableFuture<Optional<Path>> files)
       implements Message {}
 
   /** Puts messages for the controller into the manager's mailbox. Thread-safe. */
@@ -79,8 +77,8 @@ record ResidencyController(
     }
 
     @Override
-    public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
-      var files = new CompletableFuture<Optional<ShardSnapshotFiles>>();
+    public CompletionStage<Optional<Path>> freezeClosed(ReplicaId id, Path into) {
+      var files = new CompletableFuture<Optional<Path>>();
       tell(new Freeze(id, into, files));
       return files;
     }

@@ -4,7 +4,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -45,7 +44,7 @@ public interface EngineFactory {
    * Does what {@link ShardEngine#freeze} does, without opening the shard. Returns empty if it
    * cannot.
    */
-  default Optional<ShardSnapshotFiles> freeze(Path folder, Path into) {
+  default Optional<Path> freeze(Path folder, Path into) {
     return Optional.empty();
   }
 

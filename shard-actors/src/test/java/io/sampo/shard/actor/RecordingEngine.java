@@ -16,7 +16,6 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardReadRequest;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStats.Optimizations;
 import io.sampo.storage.shard.ShardStats.Usage;
@@ -135,8 +134,8 @@ public final class RecordingEngine implements ShardEngine {
   }
 
   @Override
-  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
-    return CompletableFuture.completedStage(new ShardSnapshotFiles(folder, new TreeMap<>()));
+  public CompletionStage<Path> freeze(Path folder, byte[] replicaState) {
+    return CompletableFuture.completedStage(folder);
   }
 
   @Override

@@ -27,7 +27,6 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -170,7 +169,7 @@ public final class ReplicaFixture {
     public void started(ReplicaId id) {}
 
     @Override
-    public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
+    public CompletionStage<Optional<Path>> freezeClosed(ReplicaId id, Path into) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
   }

@@ -7,6 +7,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.engine.SegmentedShard;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
@@ -32,7 +33,6 @@ import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardReadRequest;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -276,7 +276,7 @@ class ReplicaFileCopierTest {
   /** A link to the source that a test can break. */
   private final class Link implements ReplicaFileClient {
     final List<Chunk> sent = new ArrayList<>();
-    Optional<ShardSnapshotFiles> frozen = Optional.empty();
+    Optional<Path> frozen = Optional.empty();
     int breakAfter = Integer.MAX_VALUE;
     private int times;
 
@@ -294,7 +294,8 @@ class ReplicaFileCopierTest {
               .toCompletableFuture()
               .join();
       frozen = Optional.of(files);
-      return CompletableFuture.completedFuture(LocalDisk.INSTANCE.read(files.manifest()));
+      return CompletableFuture.completedFuture(
+          LocalDisk.INSTANCE.read(files.resolve(ShardSnapshotFileEntry.MANIFEST)));
     }
 
     @Override
@@ -321,7 +322,7 @@ class ReplicaFileCopierTest {
       }
       sent.add(chunk);
       var content = place.slice(0, chunk.lengthBytes());
-      try (var file = LocalDisk.INSTANCE.open(frozen.get().folder().resolve(chunk.file()))) {
+      try (var file = LocalDisk.INSTANCE.open(frozen.get().resolve(chunk.file()))) {
         file.read(content.duplicate(), chunk.offsetBytes());
       }
       return CompletableFuture.completedFuture(content);

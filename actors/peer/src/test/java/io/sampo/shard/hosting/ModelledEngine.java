@@ -15,14 +15,12 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardReadRequest;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -49,8 +47,8 @@ final class ModelledEngine implements ShardEngine {
   }
 
   /** Removes and returns the snapshot that the files stand for. */
-  ModelledDisk.ReplicaImage take(ShardSnapshotFiles files) {
-    return Objects.requireNonNull(frozen.remove(files.folder()));
+  ModelledDisk.ReplicaImage take(Path files) {
+    return Objects.requireNonNull(frozen.remove(files));
   }
 
   ModelledPoints points() {
@@ -117,9 +115,9 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+  public CompletionStage<Path> freeze(Path folder, byte[] replicaState) {
     frozen.put(folder, copy(replicaState));
-    return CompletableFuture.completedStage(new ShardSnapshotFiles(folder, new TreeMap<>()));
+    return CompletableFuture.completedStage(folder);
   }
 
   private ModelledDisk.ReplicaImage copy(byte[] replicaState) {

@@ -14,7 +14,6 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -215,7 +214,7 @@ public final class SimulatedReplicas {
     public void started(ReplicaId id) {}
 
     @Override
-    public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
+    public CompletionStage<Optional<Path>> freezeClosed(ReplicaId id, Path into) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
   }

@@ -6,7 +6,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.PayloadIndexBuilder;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.upgrade.ShardUpgrader;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -57,7 +56,7 @@ public record ClosedShard(Disk disk, Path folder) {
    *
    * @param ids draws the ids of files that an earlier release wrote
    */
-  public ShardSnapshotFiles freeze(Path into, Supplier<UUID> ids) {
+  public Path freeze(Path into, Supplier<UUID> ids) {
     try {
       var manifest = checkedManifest(ids).frozen();
       HardLinkSnapshot.link(folder, manifest, into);

@@ -7,9 +7,7 @@ import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** Creates a hard-linked, point-in-time copy of a shard, unaffected by flushes and merges. */
@@ -48,9 +46,9 @@ final class HardLinkSnapshot {
    * since they would make the whole copy invalid. Blocks.
    *
    * @param damaged receives each such file's path within the shard directory, and its error
+   * @return {@code into}
    */
-  static ShardSnapshotFiles complete(
-      Manifest manifest, Path into, BiConsumer<Path, StorageException> damaged) {
+  static Path complete(Manifest manifest, Path into, BiConsumer<Path, StorageException> damaged) {
     var integrity = new ShardIntegrityChecker(LocalDisk.INSTANCE, into);
     var intact = manifest;
     long verifiedBytes = 0;
@@ -68,21 +66,7 @@ final class HardLinkSnapshot {
         damaged.accept(into.relativize(file.path()), e);
       }
     }
-    return writeManifest(intact, into);
-  }
-
-  private static ShardSnapshotFiles writeManifest(Manifest manifest, Path into) {
-    var lengths = new TreeMap<String, Long>();
-    for (var segment : manifest.allSegments()) {
-      var folder = SegmentFiles.folder(into, segment.number()).getFileName();
-      segment
-          .files()
-          .extents()
-          .forEach((name, extent) -> lengths.put(folder + "/" + name, extent.lengthBytes()));
-    }
-    var bytes = ManifestCodec.encode(manifest);
-    LocalDisk.INSTANCE.replace(into.resolve(Manifest.NAME), bytes);
-    lengths.put(Manifest.NAME, (long) bytes.length);
-    return new ShardSnapshotFiles(into, lengths);
+    LocalDisk.INSTANCE.replace(into.resolve(Manifest.NAME), ManifestCodec.encode(intact));
+    return into;
   }
 }

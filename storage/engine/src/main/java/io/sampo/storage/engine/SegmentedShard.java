@@ -31,7 +31,6 @@ import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import io.sampo.storage.shard.VectorRepair;
@@ -426,7 +425,7 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
-  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+  public CompletionStage<Path> freeze(Path folder, byte[] replicaState) {
     return committer.freeze(folder, replicaState);
   }
 

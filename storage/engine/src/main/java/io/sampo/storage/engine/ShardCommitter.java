@@ -10,7 +10,6 @@ import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.write.WritableSegmentSet;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -54,7 +53,7 @@ final class ShardCommitter {
   }
 
   /** Implements {@link ShardEngine#freeze}. */
-  CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+  CompletionStage<Path> freeze(Path folder, byte[] replicaState) {
     return unlessFailed(() -> {
       var manifest = manifest(replicaState).frozen();
       // The links are verified on a thread of their own, because all shards share few flush

@@ -197,8 +197,11 @@ public interface ShardEngine extends AutoCloseable {
    * includes all applied operations and {@code replicaState}. Copy the linked files before opening
    * a shard from them, because this shard still appends to them. Thread-safe; blocks writers only
    * briefly.
+   *
+   * @return the directory, which the caller must delete. The content of its files is immutable up
+   *     to the lengths in its manifest, and bytes beyond them belong to later writes
    */
-  CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState);
+  CompletionStage<Path> freeze(Path folder, byte[] replicaState);
 
   /**
    * Verifies the block at an offset of a file, if the shard still has that file. Acts on damage as

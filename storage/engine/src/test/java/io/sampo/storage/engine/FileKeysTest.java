@@ -42,7 +42,7 @@ class FileKeysTest {
 
   private Path freeze(EngineHarness rig) {
     var copy = folder.resolve("copy-" + copies++);
-    return rig.engine().freeze(copy, new byte[0]).toCompletableFuture().join().folder();
+    return rig.engine().freeze(copy, new byte[0]).toCompletableFuture().join();
   }
 
   /** Adds a point to a shard, which may be new, and returns a copy of the result. */

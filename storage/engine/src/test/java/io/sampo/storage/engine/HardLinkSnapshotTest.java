@@ -16,7 +16,6 @@ import io.sampo.storage.model.UpdateOperation.Upsert;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.ShardReadRequest;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.snapshot.SnapshotReader;
 import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,8 +47,16 @@ class HardLinkSnapshotTest {
     return new EngineHarness(folder.resolve(name), EngineHarness.plain(2, Distance.DOT));
   }
 
-  private ShardSnapshotFiles freeze(EngineHarness rig) {
+  private Path freeze(EngineHarness rig) {
     return rig.engine().freeze(folder.resolve("frozen"), new byte[0]).toCompletableFuture().join();
+  }
+
+  private static Map<String, Long> lengths(Path frozen) {
+    var manifest = LocalDisk.INSTANCE.read(frozen.resolve(ShardSnapshotFileEntry.MANIFEST));
+    var lengths = new TreeMap<>(Map.of(ShardSnapshotFileEntry.MANIFEST, (long) manifest.length));
+    ShardSnapshotFileEntry.of(manifest)
+        .forEach(file -> lengths.put(file.path(), file.extent().lengthBytes()));
+    return lengths;
   }
 
   private static Digest sum(EngineHarness rig) {
@@ -56,11 +64,11 @@ class HardLinkSnapshotTest {
   }
 
   /** Opens a copy of the frozen files, because the originals still belong to the shard. */
-  private EngineHarness thawed(ShardSnapshotFiles frozen) throws Exception {
+  private EngineHarness thawed(Path frozen) throws Exception {
     var archive = folder.resolve("archive");
     try (var writer = new SnapshotWriter(archive)) {
-      for (var file : frozen.lengths().entrySet()) {
-        try (var in = ImmutableFileOperations.read(frozen.folder().resolve(file.getKey()))) {
+      for (var file : lengths(frozen).entrySet()) {
+        try (var in = ImmutableFileOperations.read(frozen.resolve(file.getKey()))) {
           writer.add(file.getKey(), in, file.getValue());
         }
       }
@@ -119,9 +127,11 @@ class HardLinkSnapshotTest {
         rig.apply(upsert(id, id));
       }
       var frozen = freeze(rig);
-      var files = ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(frozen.manifest()));
-      files.forEach(file -> file.place(frozen.folder().resolve(file.path()), copyOf(file)));
-      LocalDisk.INSTANCE.delete(frozen.folder());
+      var files =
+          ShardSnapshotFileEntry.of(
+              LocalDisk.INSTANCE.read(frozen.resolve(ShardSnapshotFileEntry.MANIFEST)));
+      files.forEach(file -> file.place(frozen.resolve(file.path()), copyOf(file)));
+      LocalDisk.INSTANCE.delete(frozen);
 
       rig.reopen();
       rig.apply(upsert(99, 99));
@@ -141,8 +151,7 @@ class HardLinkSnapshotTest {
     var names = new ArrayList<>(List.of("header"));
     try (var rig = rig("shard")) {
       rig.apply(upsert(1, 1));
-      freeze(rig)
-          .lengths()
+      lengths(freeze(rig))
           .forEach((name, length) -> {
             LocalDisk.INSTANCE.unshare(snapshot.folder().resolve(name), length);
             names.add(name);

@@ -18,7 +18,6 @@ import io.sampo.storage.model.UpdateOperation.Upsert;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.ShardReadRequest;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +41,7 @@ class ShardImageTest {
 
   private EngineHarness source;
   private EngineHarness target;
-  private ShardSnapshotFiles frozen;
+  private Path frozen;
 
   @BeforeEach
   void sourceWithSealedSegmentsAndDeletions() {
@@ -83,13 +82,14 @@ class ShardImageTest {
   private ShardImage incoming() {
     var image =
         ShardImage.open(
-            target.folder().resolve("incoming"), LocalDisk.INSTANCE.read(frozen.manifest()));
+            target.folder().resolve("incoming"),
+            LocalDisk.INSTANCE.read(frozen.resolve(ShardSnapshotFileEntry.MANIFEST)));
     image.fetchFrom(target.folder());
     return image;
   }
 
   private byte[] read(Remainder rest) {
-    var all = LocalDisk.INSTANCE.read(frozen.folder().resolve(rest.file().path()));
+    var all = LocalDisk.INSTANCE.read(frozen.resolve(rest.file().path()));
     return Arrays.copyOfRange(
         all, (int) rest.offsetBytes(), (int) rest.file().extent().lengthBytes());
   }
@@ -153,7 +153,10 @@ class ShardImageTest {
       assertThat(second.missingBytes()).isLessThan(second.totalBytes());
       assertThatThrownBy(second::writeManifest).hasMessageContaining("files are missing");
     }
-    int all = frozen.lengths().size() - 1;
+    int all =
+        ShardSnapshotFileEntry.of(
+                LocalDisk.INSTANCE.read(frozen.resolve(ShardSnapshotFileEntry.MANIFEST)))
+            .size();
     assertThat(receive()).hasSizeLessThanOrEqualTo(all - 5);
     adopt();
     assertThat(sum(target)).isEqualTo(sum(source));
@@ -231,11 +234,11 @@ class ShardImageTest {
 
   @Test
   void aDirectorySharesItsImmutableFilesAndCopiesTheOthers() throws IOException {
-    var manifest = LocalDisk.INSTANCE.read(frozen.manifest());
+    var manifest = LocalDisk.INSTANCE.read(frozen.resolve(ShardSnapshotFileEntry.MANIFEST));
     var copy = folder.resolve("copy");
 
     try (var image = ShardImage.open(copy, manifest)) {
-      image.fetchFrom(frozen.folder());
+      image.fetchFrom(frozen);
       image.finish();
     }
 
@@ -245,7 +248,7 @@ class ShardImageTest {
             .toList();
     assertThat(files).extracting(ShardSnapshotFileEntry::settled).contains(true, false);
     for (var file : files) {
-      assertThat(Files.isSameFile(copy.resolve(file.path()), frozen.folder().resolve(file.path())))
+      assertThat(Files.isSameFile(copy.resolve(file.path()), frozen.resolve(file.path())))
           .as(file.path())
           .isEqualTo(file.settled());
     }
@@ -254,13 +257,15 @@ class ShardImageTest {
   @Test
   void aDamagedFileOfADirectoryIsNotTaken() {
     try (var image =
-        ShardImage.open(folder.resolve("copy"), LocalDisk.INSTANCE.read(frozen.manifest()))) {
+        ShardImage.open(
+            folder.resolve("copy"),
+            LocalDisk.INSTANCE.read(frozen.resolve(ShardSnapshotFileEntry.MANIFEST)))) {
       var file = image.missing().getFirst();
       var content = read(new Remainder(file, 0));
       content[0]++;
-      LocalDisk.INSTANCE.replace(frozen.folder().resolve(file.path()), content);
+      LocalDisk.INSTANCE.replace(frozen.resolve(file.path()), content);
 
-      image.fetchFrom(frozen.folder());
+      image.fetchFrom(frozen);
 
       assertThat(image.missing()).containsExactly(file);
     }

@@ -163,13 +163,14 @@ class StructureCheckTest {
 
   private List<String> freezeClosed() {
     var files = new ClosedShard(DISK, rig.folder()).freeze(nextCopy(), UUID::randomUUID);
-    return ShardSnapshotFileEntry.of(DISK.read(files.manifest())).stream()
+    return ShardSnapshotFileEntry.of(DISK.read(files.resolve(ShardSnapshotFileEntry.MANIFEST)))
+        .stream()
         .map(ShardSnapshotFileEntry::key)
         .toList();
   }
 
   private Path freeze() {
-    return rig.engine().freeze(nextCopy(), new byte[0]).toCompletableFuture().join().folder();
+    return rig.engine().freeze(nextCopy(), new byte[0]).toCompletableFuture().join();
   }
 
   private Path nextCopy() {

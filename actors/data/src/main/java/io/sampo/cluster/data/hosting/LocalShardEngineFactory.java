@@ -11,7 +11,6 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -74,7 +73,7 @@ public record LocalShardEngineFactory(
   }
 
   @Override
-  public Optional<ShardSnapshotFiles> freeze(Path folder, Path into) {
+  public Optional<Path> freeze(Path folder, Path into) {
     try {
       return Optional.of(closed(folder).freeze(into, settings.ids()));
     } catch (StorageException _) {

@@ -158,15 +158,17 @@ public final class ReplicaCopies {
   public void copyOpen(ReplicaId id, ReplicaHandle replica, Path folder, Path copy) {
     var shard = shardIn(copy, id);
     disk.createFolder(copy);
-    for (var name : Futures.join(replica.files().freeze(shard)).lengths().keySet()) {
-      var checksums = SectorChecksums.fileOf(folder.resolve(name));
-      if (disk.exists(checksums)) {
-        ImmutableFileOperations.link(checksums, SectorChecksums.fileOf(shard.resolve(name)));
-      }
-    }
-    for (var name : disk.list(shard)) {
-      if (SegmentFiles.isSegment(name)) {
-        disk.forceFolder(shard.resolve(name));
+    Futures.join(replica.files().freeze(shard));
+    for (var segment : disk.list(shard)) {
+      if (SegmentFiles.isSegment(segment)) {
+        var linked = shard.resolve(segment);
+        for (var name : disk.list(linked)) {
+          var checksums = SectorChecksums.fileOf(folder.resolve(segment).resolve(name));
+          if (disk.exists(checksums)) {
+            ImmutableFileOperations.link(checksums, SectorChecksums.fileOf(linked.resolve(name)));
+          }
+        }
+        disk.forceFolder(linked);
       }
     }
     ShardFolders.describe(disk, folder, copy);
