@@ -58,7 +58,7 @@ public final class PayloadEditor {
 
   /** Removes the values at the paths. A path that ends in an array index removes nothing. */
   public static Payload delete(Payload payload, List<JsonPath> keys) {
-    return PayloadKeyRemover.apply(payload, keys);
+    return PayloadProjection.remove(payload, keys);
   }
 
   /** Puts the value that {@code original} has at a path of keys back into an edited payload. */

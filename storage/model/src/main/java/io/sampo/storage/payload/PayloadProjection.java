@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A compiled payload selector, reusable for many payloads. It walks a payload top-down and copies
- * parts without decoding. Array elements match only {@code []}, never a numeric index. Immutable.
+ * parts without decoding. In a selector, array elements match only {@code []}, never a numeric
+ * index. Immutable.
  */
 public final class PayloadProjection {
   private final PayloadSelector selector;
@@ -28,7 +29,10 @@ public final class PayloadProjection {
 
     private @Nullable Node elements;
 
-    void add(JsonPath path) {
+    /** The paths into single array elements, which only a removal has. */
+    private @Nullable Map<Integer, Node> byIndex;
+
+    void add(JsonPath path, boolean followsIndexes) {
       var node = this;
       for (int i = 0; i < path.steps().size() && node != END; i++) {
         boolean isLast = i == path.steps().size() - 1;
@@ -39,8 +43,12 @@ public final class PayloadProjection {
             node.elements = next(node.elements, isLast);
             node = node.elements;
           }
-          case Step.Index _ -> {
-            return;
+          case Step.Index(var index) -> {
+            if (isLast || !followsIndexes) {
+              return;
+            }
+            node.byIndex = Objects.requireNonNullElseGet(node.byIndex, HashMap::new);
+            node = node.byIndex.computeIfAbsent(index, _ -> new Node());
           }
         }
       }
@@ -53,7 +61,7 @@ public final class PayloadProjection {
 
   private PayloadProjection(PayloadSelector selector, List<JsonPath> paths) {
     this.selector = selector;
-    paths.forEach(root::add);
+    paths.forEach(path -> root.add(path, false));
   }
 
   public static PayloadProjection of(PayloadSelector selector) {
@@ -75,12 +83,19 @@ public final class PayloadProjection {
     return switch (selector) {
       case PayloadSelector.All _ -> payload;
       case PayloadSelector.None _ -> null;
-      case PayloadSelector.Include _ -> select(payload, true);
-      case PayloadSelector.Exclude _ -> select(payload, false);
+      case PayloadSelector.Include _ -> select(payload, root, true);
+      case PayloadSelector.Exclude _ -> select(payload, root, false);
     };
   }
 
-  private Payload select(Payload payload, boolean include) {
+  /** Implements {@link PayloadEditor#delete}: an exclusion whose paths may pass an array index. */
+  static Payload remove(Payload payload, List<JsonPath> paths) {
+    var root = new Node();
+    paths.forEach(path -> root.add(path, true));
+    return select(payload, root, false);
+  }
+
+  private static Payload select(Payload payload, Node root, boolean include) {
     var writer = new CborWriter(payload.cbor().length);
     project(payload.cbor(), 0, root, include, writer);
     return writer.toPayload();
@@ -102,12 +117,18 @@ public final class PayloadProjection {
     for (int i = 0; i < count; i++) {
       int value = isArray ? next : Cbor.skip(bytes, next);
       var inside = isArray ? paths.elements : paths.members.get(Cbor.string(bytes, next));
+      var ofIndex = isArray && paths.byIndex != null ? paths.byIndex.get(i) : null;
       boolean isDropped = include ? inside == null : inside == Node.END;
       if (isDropped) {
         next = Cbor.skip(bytes, value);
+      } else if (ofIndex != null && inside != null) {
+        // Paths with this index and paths with `[]` both apply, one after the other.
+        var rest = new CborWriter();
+        next = project(bytes, value, ofIndex, include, rest);
+        project(rest.toBytes(), 0, inside, include, writer);
       } else {
         writer.rawKey(bytes, next, value - next);
-        next = project(bytes, value, inside, include, writer);
+        next = project(bytes, value, ofIndex == null ? inside : ofIndex, include, writer);
       }
     }
     writer.end();

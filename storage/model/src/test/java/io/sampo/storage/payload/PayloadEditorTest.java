@@ -71,6 +71,13 @@ final class PayloadEditorTest {
   }
 
   @Test
+  void deleteAppliesAnIndexAndAllElementsTogether() throws IOException {
+    var payload = "{\"a\":[{\"b\":1,\"c\":2,\"d\":3},{\"b\":4,\"c\":5},6]}";
+    delete(payload, "{\"a\":[{\"d\":3},{\"b\":4},6]}", "a[0].b", "a[].c", "a[2].b");
+    delete(payload, "{\"a\":[]}", "a[0].b", "a[]");
+  }
+
+  @Test
   void deleteEmptiesArraysButTakesNoElement() throws IOException {
     delete("{\"a\":[1,2]}", "{\"a\":[]}", "a[]");
     delete("{\"a\":[1,2]}", "{\"a\":[1,2]}", "a[0]");
