@@ -1,6 +1,5 @@
 package io.sampo.storage.operation;
 
-import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -9,6 +8,7 @@ import io.sampo.storage.model.VectorValue;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** Estimates the size of an operation in memory and in the WAL, for enforcing limits. */
 public final class OperationSizeEstimator {
@@ -26,20 +26,10 @@ public final class OperationSizeEstimator {
   public static long estimateBytes(UpdateOperation update) {
     return FIXED_BYTES
         + switch (update) {
-          case UpdateOperation.Upsert(var points) -> {
-            long sum = 0;
-            for (Point point : points) {
-              sum += BYTES_PER_ID + vectors(point.vectors()) + point.payload().cbor().length;
-            }
-            yield sum;
-          }
-          case UpdateOperation.UpdateVectors(var points) -> {
-            long sum = 0;
-            for (PointVectors point : points) {
-              sum += BYTES_PER_ID + vectors(point.vectors());
-            }
-            yield sum;
-          }
+          case UpdateOperation.Upsert(var points) ->
+              sum(points, point -> vectors(point.vectors()) + point.payload().cbor().length);
+          case UpdateOperation.UpdateVectors(var points) ->
+              sum(points, point -> vectors(point.vectors()));
           case UpdateOperation.DeletePoints(var ids) -> BYTES_PER_ID * ids.size();
           case UpdateOperation.DeleteVectors(var ids, _) -> BYTES_PER_ID * ids.size();
           case UpdateOperation.SetPayload(var ids, var payload, _) ->
@@ -48,24 +38,25 @@ public final class OperationSizeEstimator {
               BYTES_PER_ID * ids.size() + payload.cbor().length;
           case UpdateOperation.DeletePayload(var ids, _) -> BYTES_PER_ID * ids.size();
           case UpdateOperation.ClearPayload(var ids) -> BYTES_PER_ID * ids.size();
-          case UpdateOperation.PutPayloadKeys(var points) -> {
-            long sum = 0;
-            for (PayloadKeyEdit keys : points) {
-              sum += BYTES_PER_ID + keys.set().cbor().length;
-            }
-            yield sum;
-          }
-          case UpdateOperation.MergePoints(var points) -> {
-            long sum = 0;
-            for (ReplicatedPoint state : points) {
-              var stamps = state.stamps();
-              sum += BYTES_PER_ID + vectors(state.vectors()) + state.payload().cbor().length;
-              sum += BYTES_PER_STAMP * (1 + stamps.keys().size() + stamps.vectors().size());
-            }
-            yield sum;
-          }
+          case UpdateOperation.PutPayloadKeys(var points) ->
+              sum(points, keys -> keys.set().cbor().length);
+          case UpdateOperation.MergePoints(var points) ->
+              sum(points, OperationSizeEstimator::state);
           case UpdateOperation.OfShard _ -> 0L;
         };
+  }
+
+  private static <T> long sum(List<T> points, ToLongFunction<T> contentBytes) {
+    long sum = 0;
+    for (T point : points) {
+      sum += BYTES_PER_ID + contentBytes.applyAsLong(point);
+    }
+    return sum;
+  }
+
+  private static long state(ReplicatedPoint point) {
+    int stamps = 1 + point.stamps().keys().size() + point.stamps().vectors().size();
+    return vectors(point.vectors()) + point.payload().cbor().length + BYTES_PER_STAMP * stamps;
   }
 
   /** Estimates the heap overhead of the operation's objects beyond {@link #estimateBytes}. */
