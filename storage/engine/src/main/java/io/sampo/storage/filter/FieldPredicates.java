@@ -1,10 +1,10 @@
 package io.sampo.storage.filter;
 
 import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Condition.ValuesCount;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.CborPredicate;
+import io.sampo.storage.payload.NumberRange;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
 
@@ -29,8 +29,8 @@ final class FieldPredicates {
   static CborPredicate field(Condition.Field field) {
     var path = new PayloadPathEvaluator(field.key());
     if (field.valuesCount() != null) {
-      var count = field.valuesCount();
-      return any(path, (bytes, at) -> within(count(bytes, at), count), within(0, count));
+      var counts = NumberRange.of(field.valuesCount());
+      return any(path, (bytes, at) -> counts.contains(count(bytes, at)), counts.contains(0));
     }
     if (field.isEmpty() != null) {
       boolean wanted = field.isEmpty();
@@ -88,12 +88,5 @@ final class FieldPredicates {
       return 0;
     }
     return Cbor.isArray(bytes, at) ? Cbor.count(bytes, at) : 1;
-  }
-
-  private static boolean within(long count, ValuesCount bounds) {
-    return (bounds.lt() == null || count < bounds.lt())
-        && (bounds.lte() == null || count <= bounds.lte())
-        && (bounds.gt() == null || count > bounds.gt())
-        && (bounds.gte() == null || count >= bounds.gte());
   }
 }

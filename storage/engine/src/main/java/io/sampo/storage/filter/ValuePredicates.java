@@ -1,7 +1,6 @@
 package io.sampo.storage.filter;
 
 import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.CborPredicate;
@@ -30,7 +29,7 @@ final class ValuePredicates {
       tests.add(NumberRange.of(field.range())::contains);
     }
     if (field.datetimeRange() != null) {
-      tests.add(datetimeRange(field.datetimeRange()));
+      tests.add(datetimeRange(NumberRange.of(field.datetimeRange())));
     }
     if (field.geoRadius() != null) {
       tests.add(place(GeoPredicates.radius(field.geoRadius())));
@@ -96,20 +95,13 @@ final class ValuePredicates {
             : !Cbor.isNull(bytes, at);
   }
 
-  private static CborPredicate datetimeRange(DatetimeRange range) {
+  private static CborPredicate datetimeRange(NumberRange micros) {
     return (bytes, at) -> {
       if (!Cbor.isString(bytes, at)) {
         return false;
       }
       var moment = Datetimes.parseMicros(Cbor.string(bytes, at));
-      if (moment.isEmpty()) {
-        return false;
-      }
-      long micros = moment.getAsLong();
-      return (range.lt() == null || micros < range.lt())
-          && (range.lte() == null || micros <= range.lte())
-          && (range.gt() == null || micros > range.gt())
-          && (range.gte() == null || micros >= range.gte());
+      return moment.isPresent() && micros.contains(moment.getAsLong());
     };
   }
 

@@ -75,6 +75,7 @@ final class IndexedFilterTest {
     exactly(rows, count("'lt':1"), 3, 4, 5);
     exactly(rows, count("'gte':1,'lte':1"), 1, 6);
     exactly(rows, count("'gt':3"));
+    exactly(rows, count("'gt':" + Long.MAX_VALUE));
   }
 
   private static String count(String bounds) {

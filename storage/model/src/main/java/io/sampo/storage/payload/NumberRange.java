@@ -1,6 +1,8 @@
 package io.sampo.storage.payload;
 
+import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Range;
+import io.sampo.storage.model.Condition.ValuesCount;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,14 @@ public record NumberRange(double low, int lowRemainder, double high, int highRem
         isGtTighter ? remainders.gt() + 1 : remainders.gte(),
         Math.min(lt, lte),
         isLtTighter ? remainders.lt() - 1 : remainders.lte());
+  }
+
+  public static NumberRange of(DatetimeRange micros) {
+    return of(exactly(micros.lt(), micros.gt(), micros.gte(), micros.lte()));
+  }
+
+  public static NumberRange of(ValuesCount count) {
+    return of(exactly(count.lt(), count.gt(), count.gte(), count.lte()));
   }
 
   /** Returns the range with these bounds: doubles, or signed or unsigned integers of 64 bits. */

@@ -1,9 +1,9 @@
 package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Condition.ValuesCount;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
+import io.sampo.storage.payload.NumberRange;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -31,16 +31,16 @@ record FieldIndex(
   @Nullable RoaringBitmap rows(
       Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
     if (condition.valuesCount() != null) {
-      return counted(condition.valuesCount(), bound);
+      return counted(NumberRange.of(condition.valuesCount()), bound);
     }
     var found = numbers(condition, numbersBelow(bound), elements == null ? scope : null);
     return found == null ? null : rowsOf(found);
   }
 
-  private RoaringBitmap counted(ValuesCount asked, int bound) {
+  private RoaringBitmap counted(NumberRange asked, int bound) {
     int numbers = numbersBelow(bound);
     var rows = rowsOf(counts.rows(asked, numbers));
-    if (ValuesCountIndex.isZero(asked)) {
+    if (asked.contains(0)) { // rows without the field match too
       rows.or(complement(rowsOf(counts.all(numbers)), bound));
     }
     return rows;
@@ -120,7 +120,7 @@ record FieldIndex(
     long nanos =
         count == null
             ? values.lookupNanos(condition, numbers)
-            : counts.cost(count, numbers) * ValueToRowsIndex.ROW_NANOS;
+            : counts.cost(NumberRange.of(count), numbers) * ValueToRowsIndex.ROW_NANOS;
     return elements == null ? nanos : NESTED_COST_FACTOR * nanos;
   }
 

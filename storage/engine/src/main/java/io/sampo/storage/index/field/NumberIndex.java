@@ -5,7 +5,6 @@ import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
@@ -162,7 +161,7 @@ record NumberIndex(
       };
     }
     return condition.datetimeRange() != null && kind == Kind.DATETIME
-        ? datetimeKeys(condition.datetimeRange())
+        ? integerKeys(NumberRange.of(condition.datetimeRange()))
         : null;
   }
 
@@ -205,26 +204,6 @@ record NumberIndex(
 
   private boolean mayHaveRoundedTo(double bound) {
     return NumberRange.mayBeRounded(bound) && pairs.count(key(bound), key(bound)) > 0;
-  }
-
-  private static long successor(long value) {
-    return value == Long.MAX_VALUE ? value : value + 1;
-  }
-
-  private static long predecessor(long value) {
-    return value == Long.MIN_VALUE ? value : value - 1;
-  }
-
-  private static KeyRanges datetimeKeys(DatetimeRange range) {
-    long low = range.gte() == null ? Long.MIN_VALUE : range.gte();
-    if (range.gt() != null) {
-      low = Math.max(low, successor(range.gt()));
-    }
-    long high = range.lte() == null ? Long.MAX_VALUE : range.lte();
-    if (range.lt() != null) {
-      high = Math.min(high, predecessor(range.lt()));
-    }
-    return KeyRanges.between(low, high);
   }
 
   /** Returns the rows in value order from {@code from}, or {@code null} without range support. */

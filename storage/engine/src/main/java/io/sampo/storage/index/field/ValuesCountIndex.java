@@ -2,9 +2,8 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
-import io.sampo.storage.model.Condition.ValuesCount;
+import io.sampo.storage.payload.NumberRange;
 import java.util.List;
-import java.util.Objects;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -26,15 +25,15 @@ record ValuesCountIndex(RowBitmap none, RowBitmap one, SortedKeyToRowIndex sever
   }
 
   /** Returns the rows before {@code bound} whose number of values is in the given range. */
-  RoaringBitmap rows(ValuesCount asked, int bound) {
-    return rows(low(asked), high(asked), bound);
+  RoaringBitmap rows(NumberRange asked, int bound) {
+    return rows(asked.lowestInteger(), asked.highestInteger(), bound);
   }
 
   /** Estimates the number of rows that a lookup of this range visits. */
-  long cost(ValuesCount asked, int bound) {
-    return low(asked) < 2 || high(asked) < low(asked)
-        ? bound
-        : several.cost(low(asked), high(asked));
+  long cost(NumberRange asked, int bound) {
+    long low = asked.lowestInteger();
+    long high = asked.highestInteger();
+    return low < 2 || high < low ? bound : several.cost(low, high);
   }
 
   /** Returns the rows before {@code bound} that have any value, including null. */
@@ -54,21 +53,6 @@ record ValuesCountIndex(RowBitmap none, RowBitmap one, SortedKeyToRowIndex sever
     }
     rows.remove(bound, 1L << 32);
     return rows;
-  }
-
-  /** Returns true if the range includes 0, so that rows without the field also match. */
-  static boolean isZero(ValuesCount asked) {
-    return low(asked) <= 0 && high(asked) >= 0;
-  }
-
-  private static long low(ValuesCount asked) {
-    long low = Objects.requireNonNullElse(asked.gte(), 0L);
-    return asked.gt() == null ? low : Math.max(low, asked.gt() + 1);
-  }
-
-  private static long high(ValuesCount asked) {
-    long high = Objects.requireNonNullElse(asked.lte(), Long.MAX_VALUE);
-    return asked.lt() == null ? high : Math.min(high, asked.lt() - 1);
   }
 
   void validate(int bound) {
