@@ -243,7 +243,7 @@ record FilterCompiler(
       return null;
     }
     // Ordinary indexes only narrow the candidates, whereas nested ones decide what matches.
-    if (rows.indexes().elements(nested.key().each(), bound) == null) {
+    if (rows.indexes().elements(nested.key().each()) == null) {
       return looked;
     }
     var test = NestedIndexPredicates.of(nested, rows.indexes(), limits);

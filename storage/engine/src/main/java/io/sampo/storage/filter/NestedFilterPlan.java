@@ -1,6 +1,5 @@
 package io.sampo.storage.filter;
 
-import io.sampo.storage.index.field.NestedFieldIndexSearcher;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;
@@ -26,9 +25,9 @@ record NestedFilterPlan(
   static @Nullable IndexedRows of(
       Condition.Nested nested, FilterableSegment rows, int bound, FilterCompileBudget limits) {
     var plan = new NestedFilterPlan(rows, bound, nested.key().each(), limits);
-    var elements = rows.indexes().elements(plan.array, bound);
+    var elements = rows.indexes().elements(plan.array);
     if (elements != null) {
-      var known = new ByElement(plan, elements, elements.count()).filter(nested.filter());
+      var known = new ByElement(plan, elements.below(bound)).filter(nested.filter());
       if (known != null) {
         return new IndexedRows(elements.rowsOf(known.rows), known.exact);
       }
@@ -45,7 +44,7 @@ record NestedFilterPlan(
     for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
       if (condition instanceof Condition.Field field && isSafeForAnyIndexType(field)) {
         limits.deadline().check();
-        var found = rows.indexes().rows(fromRoot(field), bound);
+        var found = rows.indexes().rows(fromRoot(field, array), bound);
         if (found != null) {
           all = all == null ? found : RoaringBitmap.and(all, found);
         }
@@ -95,10 +94,6 @@ record NestedFilterPlan(
         && field.isNull() == null;
   }
 
-  private Condition.Field fromRoot(Condition.Field field) {
-    return fromRoot(field, array);
-  }
-
   /** Returns a condition on the array's elements with a path that starts at the payload root. */
   static Condition.Field fromRoot(Condition.Field field, JsonPath array) {
     return new Condition.Field(
@@ -115,7 +110,7 @@ record NestedFilterPlan(
   }
 
   /** Matches a nested filter by combining index bitmaps with one bit per array element. */
-  private record ByElement(NestedFilterPlan plan, NestedFieldIndexSearcher elements, int count) {
+  private record ByElement(NestedFilterPlan plan, int count) {
 
     @Nullable IndexedRows filter(Filter filter) {
       var clauses = new ArrayList<@Nullable IndexedRows>();
@@ -144,16 +139,19 @@ record NestedFilterPlan(
     private @Nullable IndexedRows condition(Condition condition) {
       plan.limits.deadline().check();
       return switch (condition) {
-        case Condition.Field field when isExact(field) ->
-            exactly(elements.matching(plan.fromRoot(field)));
-        case Condition.IsEmpty(var key) when isSingle(key) ->
-            exactly(elements.matching(plan.fromRoot(isEmpty(key))));
-        case Condition.IsNull(var key) -> exactly(elements.matching(plan.fromRoot(isNull(key))));
+        case Condition.Field field when isExact(field) -> matching(field);
+        case Condition.IsEmpty(var key) when isSingle(key) -> matching(isEmpty(key));
+        case Condition.IsNull(var key) -> matching(isNull(key));
         case Condition.Sub(var filter) -> filter(filter);
         case Condition.HasId _, Condition.HasVector _, Condition.Slice _, Condition.HashIn _ ->
             exactly(new RoaringBitmap());
         case Condition.Field _, Condition.IsEmpty _, Condition.Nested _ -> null;
       };
+    }
+
+    private @Nullable IndexedRows matching(Condition.Field field) {
+      return exactly(
+          plan.rows.indexes().elements(plan.array, fromRoot(field, plan.array), plan.bound));
     }
 
     private static Condition.Field isEmpty(JsonPath key) {

@@ -17,14 +17,14 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * @param rows the row of each element
  */
-record NestedElementRowMap(Ints rows) {
+public record NestedElementRowMap(Ints rows) {
   /** Returns the number of nested array elements in the rows before {@code row}. */
-  int below(int row) {
+  public int below(int row) {
     return rows.lowerBound(row);
   }
 
   /** Returns the rows that contain any of these elements. */
-  RoaringBitmap rowsOf(RoaringBitmap elements) {
+  public RoaringBitmap rowsOf(RoaringBitmap elements) {
     var found = new RoaringBitmap();
     elements.forEach((int element) -> found.add(rows.get(element)));
     return found;

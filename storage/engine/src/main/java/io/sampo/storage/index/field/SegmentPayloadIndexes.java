@@ -409,22 +409,26 @@ public final class SegmentPayloadIndexes {
   }
 
   /**
-   * Returns the nested indexes of an array, for the rows below the bound.
+   * Returns the numbering of an array's elements, which all of its nested indexes share.
    *
    * @param array the array's path, ending in {@code []}
    * @return {@code null} if the array has no nested index
    */
-  public @Nullable NestedFieldIndexSearcher elements(JsonPath array, int bound) {
+  public @Nullable NestedElementRowMap elements(JsonPath array) {
     for (var field : slots.keySet()) {
       var numbering = isNestedIn(field, array) ? query(field, index -> index.elements()) : null;
       if (numbering != null) {
-        return new NestedFieldIndexSearcher(this, array, numbering, bound);
+        return numbering;
       }
     }
     return null;
   }
 
-  @Nullable RoaringBitmap elements(JsonPath array, Condition.Field condition, int bound) {
+  /**
+   * Returns a new bitmap of exactly the array's elements that satisfy a condition, whose path
+   * starts at the payload root. Returns {@code null} if no index can evaluate it.
+   */
+  public @Nullable RoaringBitmap elements(JsonPath array, Condition.Field condition, int bound) {
     return isNestedIn(condition.key(), array)
         ? query(condition.key(), index -> index.elements(condition, bound))
         : null;

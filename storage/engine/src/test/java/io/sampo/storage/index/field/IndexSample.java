@@ -105,11 +105,12 @@ public final class IndexSample {
   /** Returns the results of all queries on one field, for the rows below {@code bound}. */
   public static List<Object> results(SegmentPayloadIndexes indexes, JsonPath field, int bound) {
     var results = new ArrayList<Object>();
-    var elements = indexes.elements(JsonPath.of("items[]"), bound);
+    var array = JsonPath.of("items[]");
+    var elements = indexes.elements(array);
     for (var condition : conditions(field)) {
       results.add(Optional.ofNullable(indexes.rows(condition, bound)));
       if (elements != null && condition instanceof Condition.Field onField) {
-        Optional.ofNullable(elements.matching(onField)).ifPresent(results::add);
+        Optional.ofNullable(indexes.elements(array, onField, bound)).ifPresent(results::add);
       }
     }
     int[] live = IntStream.range(0, bound).filter(row -> row % 3 > 0).toArray();
