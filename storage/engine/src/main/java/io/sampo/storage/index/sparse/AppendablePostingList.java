@@ -6,6 +6,9 @@ import java.util.Arrays;
 final class AppendablePostingList implements Postings {
   private static final int INITIAL = 4;
 
+  /** The postings of a dimension that no row has. Nothing is ever added to it. */
+  static final Postings EMPTY = new AppendablePostingList(0);
+
   private final int index;
 
   /**

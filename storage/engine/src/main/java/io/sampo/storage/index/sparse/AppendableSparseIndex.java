@@ -63,7 +63,7 @@ public final class AppendableSparseIndex implements InvertedIndex {
   public Postings find(int index) {
     var current = table;
     var found = current[place(current, index)];
-    return found == null ? EmptyPostings.INSTANCE : found;
+    return found == null ? AppendablePostingList.EMPTY : found;
   }
 
   private AppendablePostingList postings(int index) {

@@ -105,7 +105,7 @@ public final class PostingsFile implements InvertedIndex {
         high = middle - 1;
       }
     }
-    return EmptyPostings.INSTANCE;
+    return AppendablePostingList.EMPTY;
   }
 
   private record Mapped(MemorySegment memory, long rowsAt, int count, WeightEncoding encoding)
