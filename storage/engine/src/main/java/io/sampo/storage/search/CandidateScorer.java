@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import static io.sampo.storage.quantization.BinaryQuantizedBlockEncoder.BLOCK;
 
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
+import io.sampo.storage.quantization.QuantizedQuery;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.function.IntUnaryOperator;
@@ -44,8 +45,11 @@ final class CandidateScorer {
     isComplete = vectors.allHave(target.view().bound());
     scorer = vectors.scorer(target.query().vector());
     var graph = vectors.graph();
-    var prefilter = graph == null ? null : graph.scanPrefilter();
-    fourBits = prefilter == null ? null : prefilter.newScorer(target.query().dense());
+    var codes = graph == null ? null : graph.pruningVectors();
+    fourBits =
+        codes == null
+            ? null
+            : new QuantizedQueryScorer(codes, new QuantizedQuery(codes, target.query().dense()));
   }
 
   /** Returns true if 4-bit codes rule out most rows that are added in vain. */

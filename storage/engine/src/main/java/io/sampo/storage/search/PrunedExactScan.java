@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.QuantizedScanPrefilter;
+import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -10,7 +11,7 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * An exact scan that skips rows whose score upper bound, computed from compact {@link
+ * An exact scan that skips rows whose score upper bound, computed by a {@link
  * QuantizedScanPrefilter}, cannot beat the current worst hit.
  */
 record PrunedExactScan(
@@ -20,7 +21,7 @@ record PrunedExactScan(
     int slot,
     FilterPlan plan,
     DenseFieldStorage dense,
-    QuantizedScanPrefilter pruningVectors)
+    QuantizedRows pruningVectors)
     implements SegmentSearchStrategy {
   private static final int BLOCK = 64;
 
@@ -49,7 +50,7 @@ record PrunedExactScan(
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var matching = new FilterMatchingRows(view, plan, tally);
-    var test = pruningVectors.test(query.dense());
+    var test = new QuantizedScanPrefilter(pruningVectors, query.dense());
     var scorer = dense.scorer(query.vector());
     var candidates = matching.candidates();
     var left =

@@ -418,12 +418,12 @@ public final class SearchPlan {
 
   private SegmentSearchStrategy exact(ExactDenseScan rows, DenseFieldStorage dense) {
     var graph = dense.graph();
-    var scanPrefilter = graph == null ? null : graph.scanPrefilter();
+    var pruningVectors = graph == null ? null : graph.pruningVectors();
     // A few candidates do not justify verifying an index that is on disk.
-    if (scanPrefilter == null || (!verifier.coversIndex() && !filter.matchesAll())) {
+    if (pruningVectors == null || (!verifier.coversIndex() && !filter.matchesAll())) {
       return rows;
     }
-    var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, scanPrefilter);
+    var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, pruningVectors);
     return policy.uses(PlanOption.PRUNED_SCAN, scan.costNanos() < rows.costNanos())
         ? withVerifiedIndex(scan)
         : rows;

@@ -133,11 +133,11 @@ class PrunedExactScanTest {
         var plan = FilterPlan.of(search.filter(), view, EngineHarness.LATE);
         var all = new ExactDenseScan(query, view, 0, 0, dense.rows(), plan);
         var planned = SearchPlan.of(List.of(view), query).getFirst();
-        var scanPrefilter = requireNonNull(dense.graph()).scanPrefilter();
+        var pruningVectors = requireNonNull(dense.graph()).pruningVectors();
         var searcher =
-            scanPrefilter == null
+            pruningVectors == null
                 ? planned
-                : new PrunedExactScan(query, view, 0, 0, plan, dense, scanPrefilter);
+                : new PrunedExactScan(query, view, 0, 0, plan, dense, pruningVectors);
         assertThat(found(searcher, view, query)).isEqualTo(found(all, view, query));
         if (i == 0) {
           assertThat(planned instanceof PrunedExactScan).isEqualTo(distance != Distance.MANHATTAN);

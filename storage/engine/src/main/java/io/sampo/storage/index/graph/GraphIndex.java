@@ -213,12 +213,12 @@ public final class GraphIndex {
   }
 
   /** Returns the quantized vectors that let exact scans skip distant rows, or {@code null}. */
-  public @Nullable QuantizedScanPrefilter scanPrefilter() {
+  public @Nullable QuantizedRows pruningVectors() {
     var rows = graph().codes();
     return rows == null
             || !QuantizedScanPrefilter.canSpeedUpScan(graph().rows(), rows.space().size())
         ? null
-        : new QuantizedScanPrefilter(rows);
+        : rows;
   }
 
   /** Estimates the single-thread cost of a graph search on quantized vectors. */

@@ -1,14 +1,13 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
-import io.sampo.storage.quantization.QuantizedQuery;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.SimilarityUpperBoundCalculator;
 import io.sampo.storage.vector.VectorRows;
 
 /**
- * Quantized vectors with error bounds, which give a guaranteed upper bound on each row's similarity
- * so that exact scans can skip rows. Thread-safe.
+ * Lets an exact scan skip rows that cannot reach a minimum score. Quantized vectors with error
+ * bounds give a guaranteed upper bound on each row's similarity to one query. Not thread-safe.
  */
 public final class QuantizedScanPrefilter {
   /**
@@ -30,9 +29,18 @@ public final class QuantizedScanPrefilter {
   private static final int NEAR = 4;
 
   private final QuantizedRows rows;
+  private final SimilarityUpperBoundCalculator limits;
 
-  QuantizedScanPrefilter(QuantizedRows rows) {
+  /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  @SuppressWarnings("unused") // only the writes matter
+  private int fetched;
+
+  /** Creates the filter for a preprocessed query, on the {@link GraphIndex#pruningVectors}. */
+  public QuantizedScanPrefilter(QuantizedRows rows, float[] query) {
     this.rows = rows;
+    var rotated = new BinaryQuantizedQuery(rows.space());
+    rotated.set(query);
+    limits = new SimilarityUpperBoundCalculator(rows, rotated);
   }
 
   /**
@@ -44,60 +52,29 @@ public final class QuantizedScanPrefilter {
         && QuantizedRows.bytesWithErrorBounds(size, BITS) <= MAX_SIZE_RATIO * rows.strideBytes();
   }
 
-  public long strideBytes() {
-    return rows.strideBytes();
-  }
-
-  /** Creates a pruner that skips rows too far from this preprocessed query. Not thread-safe. */
-  public Pruner test(float[] query) {
-    var rotated = new BinaryQuantizedQuery(rows.space());
-    rotated.set(query);
-    return new Pruner(rows, rotated);
-  }
-
-  /** Creates a scorer whose errors are far smaller than a pruner's bounds, but not guaranteed. */
-  public QuantizedQueryScorer newScorer(float[] query) {
-    return new QuantizedQueryScorer(rows, new QuantizedQuery(rows, query));
-  }
-
-  /** Filters out rows that cannot reach a minimum score. */
-  public static final class Pruner {
-    private final QuantizedRows rows;
-    private final SimilarityUpperBoundCalculator limits;
-
-    /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
-    @SuppressWarnings("unused") // only the writes matter
-    private int fetched;
-
-    private Pruner(QuantizedRows rows, BinaryQuantizedQuery query) {
-      this.rows = rows;
-      limits = new SimilarityUpperBoundCalculator(rows, query);
+  /**
+   * Removes the rows that cannot reach the score {@code floor} from the first {@code count} entries
+   * of {@code chosen}. The rows must be in ascending order.
+   *
+   * @return the number of remaining rows
+   */
+  public int keep(int[] chosen, int count, float floor) {
+    if (floor == Float.NEGATIVE_INFINITY) {
+      return count;
     }
-
-    /**
-     * Removes the rows that cannot reach the score {@code floor} from the first {@code count}
-     * entries of {@code chosen}. The rows must be in ascending order.
-     *
-     * @return the number of remaining rows
-     */
-    public int keep(int[] chosen, int count, float floor) {
-      if (floor == Float.NEGATIVE_INFINITY) {
-        return count;
-      }
-      if (chosen[count - 1] - chosen[0] > NEAR * count) {
-        for (int i = 0; i < count; i++) {
-          fetched +=
-              CpuCachePrefetcher.touch(rows.memory(), rows.offset(chosen[i]), rows.strideBytes());
-        }
-      }
-      int kept = 0;
+    if (chosen[count - 1] - chosen[0] > NEAR * count) {
       for (int i = 0; i < count; i++) {
-        int row = chosen[i];
-        if (!(limits.upperBound(row) < floor)) {
-          chosen[kept++] = row;
-        }
+        fetched +=
+            CpuCachePrefetcher.touch(rows.memory(), rows.offset(chosen[i]), rows.strideBytes());
       }
-      return kept;
     }
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int row = chosen[i];
+      if (!(limits.upperBound(row) < floor)) {
+        chosen[kept++] = row;
+      }
+    }
+    return kept;
   }
 }
