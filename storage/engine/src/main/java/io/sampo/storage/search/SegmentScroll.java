@@ -6,12 +6,13 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.row.RowsSortedByPointId;
 import io.sampo.storage.shard.Deadline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over the matching rows of several segments in id order. Not thread-safe. */
@@ -65,11 +66,20 @@ final class SegmentScroll {
     var matching = new FilterMatchingRows(view, plan, tally);
     var candidates = matching.candidates();
     if (candidates != null && areFew(candidates.getLongCardinality(), view.bound(), limit)) {
-      return new Cursor(view, lowest(view, matching, from, limit));
+      var page = lowest(view, matching, from, limit);
+      return new Cursor(view, 0, page.size(), page::get, _ -> true);
     }
     var order = view.segment().order().upTo(view.bound());
     var place = from == null ? 0 : view.segment().order().place(order, from);
-    return new Cursor(view, matching, order, place);
+    IntPredicate matches =
+        row -> {
+          boolean isMatch = row < view.bound() && matching.matches(row);
+          if (isMatch) {
+            view.segment().rows().verify(row); // a wrong id could move the point out of its page
+          }
+          return isMatch;
+        };
+    return new Cursor(view, place, order.count(), order::row, matches);
   }
 
   /**
@@ -123,55 +133,33 @@ final class SegmentScroll {
     void visit(SegmentView view, int row);
   }
 
-  /** Iterates over one segment's matches, from a precomputed list or by walking in id order. */
+  /** Iterates over the matches among a sequence of one segment's rows in id order. */
   private final class Cursor {
     private static final int CHECK_EVERY = 1 << 12;
 
     private final SegmentView view;
-    private final @Nullable List<Integer> listed;
-    private final @Nullable FilterMatchingRows matching;
-    private final RowsSortedByPointId.@Nullable Sorted order;
+    private final int end;
+    private final IntUnaryOperator rowAt;
+    private final IntPredicate matches;
     private int place;
     private int row;
 
-    Cursor(SegmentView view, List<Integer> listed) {
+    Cursor(SegmentView view, int place, int end, IntUnaryOperator rowAt, IntPredicate matches) {
       this.view = view;
-      this.listed = listed;
-      matching = null;
-      order = null;
-    }
-
-    Cursor(
-        SegmentView view,
-        FilterMatchingRows matching,
-        RowsSortedByPointId.Sorted order,
-        int place) {
-      this.view = view;
-      listed = null;
-      this.matching = matching;
-      this.order = order;
       this.place = place;
+      this.end = end;
+      this.rowAt = rowAt;
+      this.matches = matches;
     }
 
     /** Advances to the next matching row. Returns false at the end. */
     boolean advance() {
-      if (listed != null) {
-        if (place == listed.size()) {
-          return false;
-        }
-        row = listed.get(place++);
-        return true;
-      }
-      if (matching == null || order == null) {
-        throw new IllegalStateException("a scroll requires an order");
-      }
-      while (place < order.count()) {
+      while (place < end) {
         if ((place & (CHECK_EVERY - 1)) == 0) {
           deadline.check();
         }
-        row = order.row(place++);
-        if (row < view.bound() && matching.matches(row)) {
-          view.segment().rows().verify(row); // a wrong id could move the point out of its page
+        row = rowAt.applyAsInt(place++);
+        if (matches.test(row)) {
           return true;
         }
       }
