@@ -46,7 +46,10 @@ public final class Formula {
    */
   public float score(FormulaVariableProvider point) {
     double value = term.of(point);
-    return (float) FormulaErrors.finite((float) value, FormulaErrors.shown(value) + " as f32");
+    float score = (float) value;
+    return Float.isFinite(score)
+        ? score
+        : (float) FormulaErrors.finite(score, FormulaErrors.shown(value) + " as f32");
   }
 
   private CompiledExpression term(Expression expression) {
