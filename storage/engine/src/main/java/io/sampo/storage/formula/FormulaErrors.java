@@ -1,7 +1,6 @@
 package io.sampo.storage.formula;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.math.BigDecimal;
 
 /** Creates the errors of formula evaluation, worded as in Qdrant. */
@@ -10,15 +9,14 @@ final class FormulaErrors {
 
   /** Returns the error for a formula that is invalid for every point. */
   static RejectedException invalid(String what) {
-    return new RejectedException(new Rejection.BadInput("Validation failed: " + what));
+    return RejectedException.badInput("Validation failed: " + what);
   }
 
   /** Returns the error for a variable that is missing or has the wrong type. */
   static RejectedException noValue(String type, String variable, String what) {
-    return new RejectedException(
-        new Rejection.BadInput(
-            "Expected %s value for %s in the payload and/or in the formula defaults. Error: %s"
-                .formatted(type, variable, what)));
+    return RejectedException.badInput(
+        "Expected %s value for %s in the payload and/or in the formula defaults. Error: %s"
+            .formatted(type, variable, what));
   }
 
   /** Returns the result if it is finite, and throws otherwise. */
@@ -26,10 +24,8 @@ final class FormulaErrors {
     if (Double.isFinite(result)) {
       return result;
     }
-    throw new RejectedException(
-        new Rejection.BadInput(
-            "The expression %s = %s produced a non-finite number"
-                .formatted(expression, shown(result))));
+    throw RejectedException.badInput(
+        "The expression %s = %s produced a non-finite number".formatted(expression, shown(result)));
   }
 
   /** Formats a number for messages, without exponent or trailing zeros. */

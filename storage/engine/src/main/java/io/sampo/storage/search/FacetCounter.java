@@ -6,7 +6,6 @@ import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -79,7 +78,7 @@ final class FacetCounter {
             ? SubsetIndex.of(part, key, rows, deadline, tally).indexes().facets(key, null, after)
             : part.indexes().facets(key, rows == null ? null : part.entriesOf(rows), after);
     if (cursor == null) {
-      throw new RejectedException(noIndex(key));
+      throw noIndex(key);
     }
     return cursor;
   }
@@ -127,8 +126,8 @@ final class FacetCounter {
     return new FilterMatchingRows(view, plan, tally).toBitmap(deadline);
   }
 
-  private static Rejection noIndex(JsonPath key) {
-    return new Rejection.BadInput(
+  private static RejectedException noIndex(JsonPath key) {
+    return RejectedException.badInput(
         "No appropriate index for faceting: `"
             + key
             + "`. Please create one to facet on this field. Check"

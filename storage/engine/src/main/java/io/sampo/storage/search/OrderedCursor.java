@@ -5,7 +5,6 @@ import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -65,7 +64,7 @@ final class OrderedCursor {
       SegmentPayloadIndexes indexes, @Nullable OrderValue from, int bound) {
     var cursor = indexes.ordered(order.key(), order.direction(), from, bound);
     if (cursor == null) {
-      throw new RejectedException(noIndex(order));
+      throw noIndex(order);
     }
     return cursor;
   }
@@ -131,8 +130,8 @@ final class OrderedCursor {
     return false;
   }
 
-  private static Rejection noIndex(OrderBy order) {
-    return new Rejection.BadInput(
+  private static RejectedException noIndex(OrderBy order) {
+    return RejectedException.badInput(
         "No range index for `order_by` key: `"
             + order.key().text()
             + "`. Please create one to use `order_by`. Check"

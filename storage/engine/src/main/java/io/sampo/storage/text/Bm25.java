@@ -1,7 +1,6 @@
 package io.sampo.storage.text;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -28,9 +27,8 @@ public record Bm25(TextAnalyzer analysis, double k, double b, double averageLeng
   private static void check(String name, double value, boolean isRight, String rule) {
     if (!isRight || Double.isInfinite(value)) {
       var given = value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "BM25 " + name + " must be finite and " + rule + ", got " + given));
+      throw RejectedException.badInput(
+          "BM25 " + name + " must be finite and " + rule + ", got " + given);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.sampo.storage.text;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
@@ -111,7 +110,6 @@ record Bm25Options(Map<String, @Nullable Object> options) {
   }
 
   private RejectedException invalidOption(String name) {
-    return new RejectedException(
-        new Rejection.BadInput("BM25 " + name + " cannot be " + options.get(name)));
+    return RejectedException.badInput("BM25 " + name + " cannot be " + options.get(name));
   }
 }

@@ -1,8 +1,6 @@
 package io.sampo.storage.text;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -30,9 +28,8 @@ final class Stopwords {
   private static Map<String, Set<String>> read() {
     var languages = new HashMap<String, Set<String>>();
     var words = new HashSet<String>();
-    try (var in = Objects.requireNonNull(Stopwords.class.getResourceAsStream(FILE), FILE);
-        var lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-      for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+    try (var in = Objects.requireNonNull(Stopwords.class.getResourceAsStream(FILE), FILE)) {
+      for (var line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
         if (line.startsWith("[")) {
           words = new HashSet<>();
           languages.put(line.substring(1, line.length() - 1), words);

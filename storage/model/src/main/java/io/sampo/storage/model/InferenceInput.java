@@ -40,8 +40,7 @@ public record InferenceInput(
     if (kind == Kind.TEXT && data instanceof String text) {
       return text;
     }
-    throw new RejectedException(
-        new Rejection.BadInput("Only text input is supported for " + model + "."));
+    throw RejectedException.badInput("Only text input is supported for " + model + ".");
   }
 
   /** Returns a copy without the options whose names match. */

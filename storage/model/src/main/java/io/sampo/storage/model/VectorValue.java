@@ -118,8 +118,7 @@ public sealed interface VectorValue {
   record Pending(InferenceInput input) implements VectorValue {
     /** Returns the error for code that needs the vector itself. */
     public RejectedException unresolved() {
-      return new RejectedException(
-          new Rejection.Internal("an input of model " + input.model() + " was not embedded"));
+      return RejectedException.internal("an input of model " + input.model() + " was not embedded");
     }
   }
 }

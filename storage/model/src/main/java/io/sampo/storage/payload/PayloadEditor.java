@@ -3,7 +3,6 @@ package io.sampo.storage.payload;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,10 +34,9 @@ public final class PayloadEditor {
   public static void checkDepth(Payload changes, JsonPath key) {
     int depth = key.steps().size() + depth(new CborReader(changes));
     if (depth > Payloads.MAX_DEPTH) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "The key and the payload together are nested %d levels deep; the limit is %d"
-                  .formatted(depth, Payloads.MAX_DEPTH)));
+      throw RejectedException.badInput(
+          "The key and the payload together are nested %d levels deep; the limit is %d"
+              .formatted(depth, Payloads.MAX_DEPTH));
     }
   }
 

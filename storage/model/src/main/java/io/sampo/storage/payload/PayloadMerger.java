@@ -3,7 +3,6 @@ package io.sampo.storage.payload;
 import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +50,9 @@ final class PayloadMerger {
    */
   private void write(int at, int step) {
     if (writer.size() > maxBytes) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Setting this payload in every array element would add more than %d bytes to a point"
-                  .formatted(MAX_REPEATED_BYTES)));
+      throw RejectedException.badInput(
+          "Setting this payload in every array element would add more than %d bytes to a point"
+              .formatted(MAX_REPEATED_BYTES));
     }
     if (step == steps.size()) {
       merge(at);

@@ -2,7 +2,6 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.FieldSchema;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +47,6 @@ public final class NestedFieldPathResolver {
   }
 
   private static RejectedException rejected(String reason) {
-    return new RejectedException(new Rejection.BadInput("Validation failed: " + reason));
+    return RejectedException.badInput("Validation failed: " + reason);
   }
 }
