@@ -61,7 +61,7 @@ record ArrayElementPredicates(
     return atLeast(conditions.stream().map(this::condition).toArray(CborPredicate[]::new), wanted);
   }
 
-  private static CborPredicate atLeast(CborPredicate[] tests, long wanted) {
+  static CborPredicate atLeast(CborPredicate[] tests, long wanted) {
     return (bytes, at) -> {
       long missing = wanted;
       for (int i = 0; i < tests.length && missing > 0 && missing <= tests.length - i; i++) {

@@ -40,8 +40,8 @@ final class FieldPredicates {
       boolean wanted = field.isNull();
       return any(path, (bytes, at) -> isOrHasNull(bytes, at) == wanted, !wanted);
     }
-    var tests = ValuePredicates.of(field);
-    var test = tests.size() == 1 ? tests.getFirst() : anyOf(tests.toArray(CborPredicate[]::new));
+    var tests = ValuePredicates.of(field).toArray(CborPredicate[]::new);
+    var test = tests.length == 1 ? tests[0] : ArrayElementPredicates.atLeast(tests, 1);
     return anyValue(field.key(), test);
   }
 
@@ -62,17 +62,6 @@ final class FieldPredicates {
 
   private static CborPredicate none(PayloadPathEvaluator path, CborPredicate visitor) {
     return (bytes, at) -> path.visit(bytes, at, visitor) != Outcome.STOPPED;
-  }
-
-  private static CborPredicate anyOf(CborPredicate[] tests) {
-    return (bytes, at) -> {
-      for (var test : tests) {
-        if (test.test(bytes, at)) {
-          return true;
-        }
-      }
-      return false;
-    };
   }
 
   private static boolean isOrHasNull(byte[] bytes, int at) {
