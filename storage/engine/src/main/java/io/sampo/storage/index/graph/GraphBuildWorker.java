@@ -78,7 +78,7 @@ final class GraphBuildWorker {
     for (int index = from; index < to; index++) {
       var choice = search(batch.row(index), settings.ef(), GraphSearchFilter.ALL);
       choice.make(batch.row(index), candidates, settings.m());
-      batch.put(index, choice);
+      batch.put(index, choice.selected(), choice.count());
     }
   }
 
@@ -175,7 +175,7 @@ final class GraphBuildWorker {
       choice.make(row, candidates, settings.places(), RELAXED_PRUNING);
       int count = 0;
       for (int i = 0; i < choice.count() && count < settings.m(); i++) {
-        int other = BeamCandidateList.row(choice.get(i));
+        int other = choice.selected()[i];
         if (!links.hasLink(other, row)) {
           near[count++] = other;
         }
@@ -218,9 +218,7 @@ final class GraphBuildWorker {
       rank(row, count, choice);
     }
     choice.make(row, candidates, most, share);
-    for (int i = 0; i < choice.count(); i++) {
-      near[i] = BeamCandidateList.row(choice.get(i));
-    }
+    System.arraycopy(choice.selected(), 0, near, 0, choice.count());
     return choice.count();
   }
 
@@ -255,7 +253,7 @@ final class GraphBuildWorker {
       choice.make(rows[i], candidates, settings.places());
 
       for (int place = 0; place < choice.count(); place++) {
-        graph.links().set(rows[i], place, BeamCandidateList.row(choice.get(place)));
+        graph.links().set(rows[i], place, choice.selected()[place]);
       }
     }
   }

@@ -109,7 +109,7 @@ final class GraphLinkRepairer {
 
     int place = 0;
     for (int i = 0; i < selector.count(); i++) {
-      int linked = BeamCandidateList.row(selector.get(i));
+      int linked = selector.selected()[i];
       if (links.hasLink(row, linked)) {
         continue;
       }

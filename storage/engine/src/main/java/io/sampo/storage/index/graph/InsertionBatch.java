@@ -12,7 +12,7 @@ final class InsertionBatch {
 
   private final int m;
   private final int[] rows = new int[MAX_ROWS];
-  private final long[] links;
+  private final int[] links;
   private final int[] counts = new int[MAX_ROWS];
 
   /**
@@ -26,7 +26,7 @@ final class InsertionBatch {
 
   InsertionBatch(int m) {
     this.m = m;
-    links = new long[MAX_ROWS * m];
+    links = new int[MAX_ROWS * m];
   }
 
   /** Starts a batch with the rows {@code order[from..to)}. */
@@ -39,19 +39,9 @@ final class InsertionBatch {
     return rows[index];
   }
 
-  /** Stores the chosen neighbors of a new row. Safe concurrently for different rows. */
-  void put(int index, NeighborSelector chosen) {
-    for (int i = 0; i < chosen.count(); i++) {
-      links[index * m + i] = chosen.get(i);
-    }
-    counts[index] = chosen.count();
-  }
-
-  /** Stores a row's neighbors as reverse link candidates. Thread-safe for different rows. */
+  /** Stores the neighbors that a row has chosen. Thread-safe for different rows. */
   void put(int index, int[] linked, int count) {
-    for (int i = 0; i < count; i++) {
-      links[index * m + i] = BeamCandidateList.entry(0, linked[i]);
-    }
+    System.arraycopy(linked, 0, links, index * m, count);
     counts[index] = count;
   }
 
@@ -64,7 +54,7 @@ final class InsertionBatch {
     int count = 0;
     for (int index = 0; index < size; index++) {
       for (int link = index * m; link < index * m + counts[index]; link++) {
-        linksByTarget[count++] = ((long) BeamCandidateList.row(links[link]) << 32) | link;
+        linksByTarget[count++] = ((long) links[link] << 32) | link;
       }
     }
     Arrays.sort(linksByTarget, 0, count);

@@ -23,7 +23,7 @@ final class NeighborSelector {
   /** Minimum number of links to select: half of {@code m}. */
   private final int minLinks;
 
-  private final long[] selected;
+  private final int[] selected;
 
   /**
    * For each selected neighbor, the factor by which its dot products are scaled down. Without
@@ -48,7 +48,7 @@ final class NeighborSelector {
     this.pairs = pairs;
     this.lengths = lengths;
     minLinks = most / 4;
-    selected = new long[most];
+    selected = new int[most];
     scales = new float[most];
     likely = new int[most];
   }
@@ -63,14 +63,14 @@ final class NeighborSelector {
     return count;
   }
 
-  /** Returns a selected neighbor's score and row, packed as by {@link BeamCandidateList}. */
-  long get(int index) {
-    return selected[index];
+  /** Returns an array whose first {@link #count} rows are the selected neighbors. */
+  int[] selected() {
+    return selected;
   }
 
   boolean contains(int row) {
     for (int i = 0; i < count; i++) {
-      if (BeamCandidateList.row(selected[i]) == row) {
+      if (selected[i] == row) {
         return true;
       }
     }
@@ -138,7 +138,7 @@ final class NeighborSelector {
         scales[count] =
             lengths.length > 0 && lengths[other] > lengths[row] ? lengths[row] / lengths[other] : 1;
         likely[count] = count;
-        selected[count++] = candidate;
+        selected[count++] = other;
       }
     }
   }
