@@ -4,6 +4,7 @@ import static io.sampo.storage.io.LittleEndian.INT;
 import static io.sampo.storage.io.LittleEndian.LONG;
 
 import io.sampo.storage.hash.Crc32c;
+import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -35,11 +36,14 @@ final class DuplicateVectorMap {
   /** Sorted longs, each with an original in the high half and a duplicate in the low half. */
   private final MemorySegment memory;
 
+  private final Longs pairs;
+
   /** A bit for each original, modulo their number. Empty until a search needs them. */
   private volatile long[] hashed = {};
 
   DuplicateVectorMap(MemorySegment memory) {
     this.memory = memory;
+    pairs = Longs.of(memory);
   }
 
   MemorySegment memory() {
@@ -88,7 +92,7 @@ final class DuplicateVectorMap {
   }
 
   int count() {
-    return (int) (memory.byteSize() / Long.BYTES);
+    return pairs.size();
   }
 
   /** Returns true if all row numbers are valid for a graph of {@code rows} rows. */
@@ -117,7 +121,7 @@ final class DuplicateVectorMap {
   int[] originals(int rowCount) {
     var originals = IntStream.range(0, rowCount).toArray();
     for (int i = 0; i < count(); i++) {
-      long pair = memory.getAtIndex(LONG, i);
+      long pair = pairs.get(i);
       originals[(int) pair] = (int) (pair >> Integer.SIZE);
     }
     return originals;
@@ -156,7 +160,7 @@ final class DuplicateVectorMap {
         hits.take(original, score);
       } else if (similarity == null) {
         int first = firstIndex(original);
-        IntUnaryOperator rowAt = at -> (int) memory.getAtIndex(LONG, first + at);
+        IntUnaryOperator rowAt = at -> (int) pairs.get(first + at);
         hits.takeEqual(score, firstIndex(original + 1) - first, rowAt, scope::has);
         hits.takeEqual(score, 1, _ -> original, scope::has);
       } else {
@@ -184,7 +188,7 @@ final class DuplicateVectorMap {
       return true;
     }
     for (int i = mayHaveDuplicates(original) ? firstIndex(original) : count(); i < count(); i++) {
-      long pair = memory.getAtIndex(LONG, i);
+      long pair = pairs.get(i);
       if (pair >> Integer.SIZE != original) {
         break;
       }
@@ -201,7 +205,7 @@ final class DuplicateVectorMap {
     if (bits.length == 0) {
       bits = new long[Integer.highestOneBit(Math.clamp(count(), 1, MAX_HASH_WORDS))];
       for (int i = 0; i < count(); i++) {
-        int original = (int) (memory.getAtIndex(LONG, i) >> Integer.SIZE);
+        int original = (int) (pairs.get(i) >> Integer.SIZE);
         bits[(original >> 6) & (bits.length - 1)] |= 1L << original;
       }
       hashed = bits;
@@ -210,16 +214,6 @@ final class DuplicateVectorMap {
   }
 
   private int firstIndex(int original) {
-    int low = 0;
-    int high = count();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (memory.getAtIndex(LONG, middle) >> Integer.SIZE < original) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return pairs.lowerBound((long) original << Integer.SIZE);
   }
 }
