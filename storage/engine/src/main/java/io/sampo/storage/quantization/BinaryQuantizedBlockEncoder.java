@@ -2,7 +2,6 @@ package io.sampo.storage.quantization;
 
 import static io.sampo.storage.io.LittleEndian.FLOAT;
 
-import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -38,11 +37,6 @@ public final class BinaryQuantizedBlockEncoder {
   /** Creates an encoder. Not thread-safe. */
   public BinaryQuantizedBlockEncoder(PreQuantizationVectorTransform space) {
     this.space = space;
-  }
-
-  /** Returns true if binary quantization can estimate this metric. */
-  public static boolean supports(Distance distance) {
-    return distance != Distance.MANHATTAN;
   }
 
   /** Returns the bytes of a block of 32 binary-quantized vectors of {@code size} dimensions. */

@@ -32,7 +32,7 @@ final class BestFirstScan implements SegmentSearchStrategy {
 
   /** Returns true if one test per block is expected to find enough matches. */
   boolean isApplicable() {
-    return !target.plan().exact() && seedTests() <= target.blocks();
+    return !target.segment().plan().exact() && seedTests() <= target.blocks();
   }
 
   private long seeds() {
@@ -40,17 +40,17 @@ final class BestFirstScan implements SegmentSearchStrategy {
   }
 
   private double seedTests() {
-    var plan = target.plan();
+    var plan = target.segment().plan();
     return (double) seeds()
         * plan.estimate().max()
-        / FilterMatchingRows.estimate(target.view(), plan);
+        / FilterMatchingRows.estimate(target.segment().view(), plan);
   }
 
   @Override
   public long costNanos() {
     // Up to half of the blocks are estimated twice.
     return target.scanNanos() * 3 / 2
-        + (long) (TESTS_PER_SEED_TEST * seedTests() * target.plan().testNanos());
+        + (long) (TESTS_PER_SEED_TEST * seedTests() * target.segment().plan().testNanos());
   }
 
   @Override
@@ -75,9 +75,9 @@ final class BestFirstScan implements SegmentSearchStrategy {
 
     Search(TopHits hits, UsageCounter tally) {
       this.hits = hits;
-      var matching = new FilterMatchingRows(target.view(), target.plan(), tally);
+      var matching = target.segment().matching(tally);
       scorer = new CandidateScorer(target, matching, hits, tally);
-      open = FilterMatchingRows.masks(matching.candidates(), 0, target.view().bound());
+      open = FilterMatchingRows.masks(matching.candidates(), 0, target.segment().bound());
       highest = new float[open.length];
     }
 
@@ -162,6 +162,6 @@ final class BestFirstScan implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("binary_scan", target.segment(), target.plan());
+    report.add("binary_scan", target.segment());
   }
 }

@@ -32,7 +32,7 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    int wanted = Math.min(query.limit(), target.view().live());
+    int wanted = Math.min(query.limit(), target.segment().live());
     int widest =
         target.ef() > HnswSearchBeamWidth.MAX_EF
             ? 0
@@ -55,7 +55,7 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
   private final class Round {
     private final RoaringBitmap seen = new RoaringBitmap();
     private final RecommendQueryRowScorer scorer =
-        new RecommendQueryRowScorer(query, target.view(), target.slot());
+        new RecommendQueryRowScorer(query, target.segment());
     private final TopHits best;
 
     /** Upper bound on the similarity of any unseen row to a positive example. */
@@ -65,8 +65,8 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
     private boolean isFull = true;
 
     Round(int most, UsageCounter tally) {
-      best = query.newHits(target.view());
-      var matching = new FilterMatchingRows(target.view(), target.plan(), tally);
+      best = query.newHits(target.segment().view());
+      var matching = target.segment().matching(tally);
       var positives = query.score().vectors().subList(0, query.score().positives());
       int width = Math.max(target.ef(), most);
       double scanCost =

@@ -66,7 +66,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public int size() {
-    return packed == null ? target.view().bound() : packed.size();
+    return packed == null ? target.segment().bound() : packed.size();
   }
 
   private int row(int code) {
@@ -80,13 +80,13 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    var plan = target.plan();
+    var plan = target.segment().plan();
     return target.scanNanos() + plan.estimate().max() * plan.testNanos() / CANDIDATES_PER_TEST;
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(target.view(), target.plan(), tally);
+    var matching = target.segment().matching(tally);
     if (packed == null && matching.nextCandidate(from) >= to) {
       return;
     }
@@ -166,6 +166,6 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    report.add(packed == null ? "binary_scan" : "packed_scan", target.segment(), target.plan());
+    report.add(packed == null ? "binary_scan" : "packed_scan", target.segment());
   }
 }

@@ -41,8 +41,8 @@ final class CandidateScorer {
     this.matching = matching;
     this.hits = hits;
     this.tally = tally;
-    var vectors = target.view().segment().vectors(target.slot());
-    isComplete = vectors.allHave(target.view().bound());
+    var vectors = target.segment().vectors();
+    isComplete = vectors.allHave(target.segment().bound());
     scorer = vectors.scorer(target.query().vector());
     var graph = vectors.graph();
     var codes = graph == null ? null : graph.pruningVectors();
@@ -63,12 +63,12 @@ final class CandidateScorer {
   }
 
   private boolean hasVector(int row) {
-    return isComplete || target.view().segment().rows().hasVector(row, target.slot());
+    return isComplete || target.segment().hasVector(row);
   }
 
   /** Offers a wanted row with its exact score. */
   void offer(int row, float bound) {
-    hits.offer(score(row), target.segment(), row, bound);
+    hits.offer(score(row), target.segment().index(), row, bound);
   }
 
   private float score(int row) {
@@ -135,7 +135,7 @@ final class CandidateScorer {
       }
       float score = score(pending[i]);
       if (!(score < hits.floor()) && matching.candidateMatches(pending[i])) {
-        hits.offer(score, target.segment(), pending[i], bounds[i]);
+        hits.offer(score, target.segment().index(), pending[i], bounds[i]);
       }
     }
     count = 0;

@@ -35,7 +35,7 @@ final class ColdRows implements QuerySimilarityFunction {
     this.query = query;
     this.segment = segment;
     this.tally = tally;
-    matching = new FilterMatchingRows(segment.view(), segment.filter(), tally);
+    matching = segment.searched().matching(tally);
     scorer = segment.vectors().unverifiedScorer(query.vector());
   }
 
@@ -50,11 +50,11 @@ final class ColdRows implements QuerySimilarityFunction {
   }
 
   void prefetchMetadata(int row) {
-    segment.view().segment().rows().prefetch(row);
+    segment.searched().view().segment().rows().prefetch(row);
   }
 
   void prefetchPayload(int row) {
-    segment.view().payloads().of(row).prefetch();
+    segment.searched().view().payloads().of(row).prefetch();
   }
 
   /**
@@ -117,8 +117,8 @@ final class ColdRows implements QuerySimilarityFunction {
   void searchAround(
       int[] first, int ef, int budget, TopHits found, BiConsumer<Integer, Float> hits) {
     maxReads = reads() + budget;
-    var view = segment.view();
-    boolean isWhole = segment.filter().matchesAll() && view.live() == view.bound();
+    var view = segment.searched().view();
+    boolean isWhole = segment.searched().plan().matchesAll() && view.live() == view.bound();
     var hints = Arrays.copyOf(first, Math.min(first.length, GraphSearch.MAX_HINTS));
     var scope =
         new GraphSearchFilter(isWhole ? null : matching::matches, null, false, budget, hints);

@@ -85,7 +85,7 @@ final class ColdSearch implements SegmentSearchStrategy {
   }
 
   private ColdCandidates newCandidates(double wanted) {
-    long rows = segments.stream().mapToLong(one -> one.filter().estimate().max()).sum();
+    long rows = segments.stream().mapToLong(one -> one.searched().maxMatches()).sum();
     int capacity = (int) Math.max(1, Math.min((long) wanted, rows));
     query.deadline().memory().grow(capacity * ColdCandidates.ENTRY_BYTES);
     return new ColdCandidates(capacity);

@@ -2,7 +2,6 @@ package io.sampo.storage.search;
 
 import static io.sampo.storage.quantization.BinaryQuantizedBlockEncoder.BLOCK;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.ColdGraph;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
@@ -11,7 +10,6 @@ import io.sampo.storage.memory.PageSize;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.search.ColdCandidates.Candidate;
 import io.sampo.storage.segment.DenseFieldStorage;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import java.util.Objects;
@@ -50,10 +48,7 @@ final class ColdSegment {
   private static final double MAX_PASS_RATE = 0.9;
 
   private final NearestQuery query;
-  private final SegmentView view;
-  private final int index;
-  private final int slot;
-  private final FilterPlan filter;
+  private final SearchedSegment searched;
   private final GraphIndex graph;
   private final ColdGraph.Cached cached;
   private final HnswSearchBeamWidth beam;
@@ -67,30 +62,25 @@ final class ColdSegment {
   /**
    * Plans the search of a segment.
    *
-   * @param index its position in the searched list, recorded in hits
    * @param beam the beam of an ordinary search of its graph
    */
   ColdSegment(
       NearestQuery query,
-      SegmentView view,
-      int index,
-      FilterPlan filter,
+      SearchedSegment searched,
       GraphIndex graph,
       ColdGraph.Cached cached,
       HnswSearchBeamWidth beam,
       PlanOption.Policy policy) {
     this.query = query;
-    this.view = view;
-    this.index = index;
-    this.filter = filter;
+    this.searched = searched;
     this.graph = graph;
     this.cached = cached;
     this.beam = beam;
-    slot = view.slot(query.field());
-    if (!filter.exact()) {
-      double rate = (double) filter.estimate().expected() / Math.max(1, filter.estimate().max());
+    if (!searched.plan().exact()) {
+      double rate =
+          (double) searched.plan().estimate().expected() / Math.max(1, searched.maxMatches());
       double tests = beam.ef() / rate;
-      boolean isCheaper = tests <= Math.min(MAX_TESTS, MAX_TESTED_SHARE * view.bound());
+      boolean isCheaper = tests <= Math.min(MAX_TESTS, MAX_TESTED_SHARE * searched.bound());
       passRate =
           policy.uses(PlanOption.DEFERRED_TESTS, isCheaper) ? Math.min(rate, MAX_PASS_RATE) : 1;
     }
@@ -98,7 +88,7 @@ final class ColdSegment {
   }
 
   private ColdGraph.@Nullable Guide chooseGuide(PlanOption.Policy policy) {
-    if (graph.settings().group() != 0 || (!filter.exact() && !defersTests())) {
+    if (graph.settings().group() != 0 || (!searched.plan().exact() && !defersTests())) {
       return null;
     }
     var inMemory = cached.guide();
@@ -111,8 +101,8 @@ final class ColdSegment {
       return policy.uses(PlanOption.GRAPH, walkNanos(chosen) < scanNanos()) ? chosen : null;
     }
     var table = graph.table().memory();
-    long scanBytes = Math.min(table.byteSize(), filter.estimate().max() * PageSize.BYTES);
-    return view.segment().cache().drops(table)
+    long scanBytes = Math.min(table.byteSize(), searched.maxMatches() * PageSize.BYTES);
+    return searched.view().segment().cache().drops(table)
             && policy.uses(PlanOption.GRAPH, width * DISK_BYTES_PER_EF < scanBytes)
         ? chosen
         : null;
@@ -136,7 +126,7 @@ final class ColdSegment {
 
   /** Returns the share of the rows that are expected to be live and to match. */
   double matchShare() {
-    return FilterMatchingRows.estimate(view, filter) / view.bound();
+    return FilterMatchingRows.estimate(searched.view(), searched.plan()) / searched.bound();
   }
 
   private long walkNanos(ColdGraph.Guide codes) {
@@ -147,7 +137,7 @@ final class ColdSegment {
   }
 
   private long scanNanos() {
-    long blocks = Math.min(view.bound() / BLOCK, filter.estimate().max());
+    long blocks = Math.min(searched.bound() / BLOCK, searched.maxMatches());
     return SearchCostModel.codes(blocks, scoringBytes());
   }
 
@@ -160,13 +150,13 @@ final class ColdSegment {
   }
 
   int tasks() {
-    return guide == null ? Math.ceilDiv(view.bound(), ROWS_PER_TASK) : 1;
+    return guide == null ? Math.ceilDiv(searched.bound(), ROWS_PER_TASK) : 1;
   }
 
   void search(int task, ColdCandidates candidates, UsageCounter tally) {
     if (guide == null) {
       int from = task * ROWS_PER_TASK;
-      scan(from, (int) Math.min(view.bound(), (long) from + ROWS_PER_TASK), candidates, tally);
+      scan(from, (int) Math.min(searched.bound(), (long) from + ROWS_PER_TASK), candidates, tally);
     } else {
       walk(guide, beam, candidates, tally);
     }
@@ -174,7 +164,9 @@ final class ColdSegment {
 
   /** Returns true if it has more than its share of the hits, and so needs the full beam. */
   boolean isTooNarrow(TopHits best) {
-    return guide != null && !isScanned && beam.isTooNarrow(best.countOf(index), best.size());
+    return guide != null
+        && !isScanned
+        && beam.isTooNarrow(best.countOf(searched.index()), best.size());
   }
 
   void widen(ColdCandidates candidates, UsageCounter tally) {
@@ -184,7 +176,7 @@ final class ColdSegment {
   /** Scans all rows, and tests their payloads in the order of the file. */
   void scanAndTest(ColdCandidates candidates, UsageCounter tally) {
     passRate = 1;
-    scan(0, view.bound(), candidates, tally);
+    scan(0, searched.bound(), candidates, tally);
   }
 
   private void walk(
@@ -194,32 +186,32 @@ final class ColdSegment {
       UsageCounter tally) {
     query.deadline().check();
     int ef = ef(codes, width);
-    boolean isWhole = view.live() == view.bound() && !hasIndexedCondition();
+    boolean isWhole = searched.live() == searched.bound() && !hasIndexedCondition();
     double scanCost = (double) scanNanos() / Math.max(1, walkNanos(codes)) / accepted();
     var scope =
         new GraphSearchFilter(
-            isWhole ? null : acceptance(new FilterMatchingRows(view, filter, tally)),
+            isWhole ? null : acceptance(searched.matching(tally)),
             null,
             false,
             HnswSearchBeamWidth.maxWidening(ef, accepted(), scanCost));
-    int limit = defersTests() ? view.bound() : query.search().limit();
+    int limit = defersTests() ? searched.bound() : query.search().limit();
     ColdGraph.Estimates estimates =
         (row, estimate, error) -> candidates.offer(new Candidate(this, row, estimate, error));
     if (graph.cold().search(codes, query.dense(), ef, scope, limit, estimates)) {
       candidates.markPartial();
     } else {
-      scan(0, view.bound(), candidates, tally);
+      scan(0, searched.bound(), candidates, tally);
     }
   }
 
   private boolean hasIndexedCondition() {
-    return !filter.matchesAll() && filter.candidates() != null;
+    return !searched.plan().matchesAll() && searched.plan().candidates() != null;
   }
 
   private IntPredicate acceptance(FilterMatchingRows matching) {
     var indexed = matching.candidates();
     return defersTests()
-        ? row -> (indexed == null || indexed.contains(row)) && view.isAlive(row)
+        ? row -> (indexed == null || indexed.contains(row)) && searched.view().isAlive(row)
         : matching::matches;
   }
 
@@ -231,9 +223,8 @@ final class ColdSegment {
     var finer = fourBits == null ? null : new LazyQuantizedQuery(fourBits, query.dense());
     float errors = finer == null ? 1 : PRUNING_ERRORS;
     var estimator =
-        new BlockEstimator(
-            new CodedSegment(query, view, index, slot, vectors().rows(), filter, table, 0, errors));
-    var matching = new FilterMatchingRows(view, filter, tally);
+        new BlockEstimator(new CodedSegment(query, searched, vectors().rows(), table, 0, errors));
+    var matching = searched.matching(tally);
     var accepted = acceptance(matching);
     var bounds = new float[BLOCK];
     var masks = FilterMatchingRows.masks(matching.candidates(), from, to);
@@ -272,7 +263,7 @@ final class ColdSegment {
   }
 
   private boolean hasVector(int row) {
-    return vectors().allHave(view.bound()) || view.segment().rows().hasVector(row, slot);
+    return vectors().allHave(searched.bound()) || searched.hasVector(row);
   }
 
   /** Returns true if the candidates have yet to pass the test of their payloads. */
@@ -289,15 +280,11 @@ final class ColdSegment {
   }
 
   int index() {
-    return index;
+    return searched.index();
   }
 
-  SegmentView view() {
-    return view;
-  }
-
-  FilterPlan filter() {
-    return filter;
+  SearchedSegment searched() {
+    return searched;
   }
 
   GraphIndex graph() {
@@ -309,12 +296,12 @@ final class ColdSegment {
   }
 
   DenseFieldStorage vectors() {
-    return (DenseFieldStorage) view.segment().vectors(slot);
+    return (DenseFieldStorage) searched.vectors();
   }
 
   void describe(SegmentReport report, int reads) {
     var method = guide == ColdGraph.Guide.ONE_BIT ? "binary_graph" : "graph";
-    var step = report.add(guide == null ? "binary_scan" : method, index, filter);
+    var step = report.add(guide == null ? "binary_scan" : method, searched);
     step.put(ProfileDetail.COLD, true).set(ProfileDetail.RESCORED_ROWS, reads);
     if (guide != null) {
       step.set(ProfileDetail.HNSW_EF, beam.ef());

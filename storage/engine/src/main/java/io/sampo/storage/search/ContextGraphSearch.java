@@ -53,7 +53,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
       return Long.MAX_VALUE;
     }
     long rows = Math.min((long) width * target.graph().settings().m(), target.graph().linked());
-    long bytes = target.view().segment().vectors(target.slot()).averageBytes();
+    long bytes = target.segment().vectors().averageBytes();
     return rows * SearchCostModel.RANDOM_ROW_NANOS
         + SearchCostModel.rows(rows * query.score().vectors().size(), bytes, true);
   }
@@ -64,7 +64,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
         && target.fallback().searchHighestIds(PROBED_ROWS_PER_HIT * query.limit(), hits, tally)) {
       return;
     }
-    var walk = new Walk(new FilterMatchingRows(target.view(), target.plan(), tally));
+    var walk = new Walk(target.segment().matching(tally));
     boolean isDone =
         query.score().hasTarget()
             ? walk.searchTarget() || walk.guide()
@@ -85,12 +85,12 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
   /** Collects the best rows of one or two searches. */
   private final class Walk implements QuerySimilarityFunction {
     private final RecommendQueryRowScorer scorer =
-        new RecommendQueryRowScorer(query, target.view(), target.slot());
+        new RecommendQueryRowScorer(query, target.segment());
     private final float[] start =
         VectorField.dense(
             query.field().toQuery(query.score().vectors().get(query.score().start())));
     private final RoaringBitmap seen = new RoaringBitmap();
-    private final TopHits best = query.newHits(target.view());
+    private final TopHits best = query.newHits(target.segment().view());
     private final FilterMatchingRows matching;
     private long scored;
 
@@ -128,7 +128,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
 
     /** Searches by the query's score. Returns true if it has reached enough matching rows. */
     boolean guide() {
-      var found = query.newHits(target.view());
+      var found = query.newHits(target.segment().view());
       boolean isComplete = searchByScore(wideEf(), new GraphHits(found, 0));
       for (int i = 0; i < found.size(); i++) {
         add(found.row(i), found.score(i));
@@ -137,7 +137,9 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
     }
 
     private boolean searchByScore(int width, GraphIndex.Hits hits) {
-      boolean isWhole = target.plan().matchesAll() && target.view().live() == target.view().bound();
+      boolean isWhole =
+          target.segment().plan().matchesAll()
+              && target.segment().live() == target.segment().bound();
       double scanCost = (double) target.fallback().costNanos() / costNanos(width);
       var scope =
           isWhole
@@ -161,7 +163,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
     }
 
     private boolean isFull() {
-      return best.size() >= Math.min(query.limit(), target.view().live());
+      return best.size() >= Math.min(query.limit(), target.segment().live());
     }
 
     @Override
@@ -174,7 +176,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
 
     @Override
     public MemorySegment memory(int row) {
-      return target.view().segment().vectors(target.slot()).memory(row);
+      return target.segment().vectors().memory(row);
     }
 
     long comparedBytes() {

@@ -1,8 +1,6 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.SearchVerifier;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import io.sampo.storage.vector.DenseVectors;
@@ -22,17 +20,8 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   /** Vector bytes per parallel task. */
   private static final int PART_BYTES = 1_500_000;
 
-  /**
-   * The fraction of rows that a filter must select for a sequential scan to be cheaper than random
-   * access.
-   */
-  private static final double SELECTIVE = 0.5;
-
   private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
+  private final SearchedSegment segment;
   private final DenseVectors store;
   private final @Nullable RoaringBitmap selected;
 
@@ -42,23 +31,13 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   private final DistanceKernels kernels;
   private final SearchVerifier verifier;
 
-  ExactDenseScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      int slot,
-      DenseVectors store,
-      FilterPlan plan) {
+  ExactDenseScan(NearestQuery query, SearchedSegment segment, DenseVectors store) {
     this.query = query;
-    this.view = view;
     this.segment = segment;
-    this.slot = slot;
-    this.plan = plan;
     this.store = store;
     kernels = store.encoding().kernels();
-    verifier = view.segment().vectors(slot).verifier();
-    var rows = plan.matchesAll() ? null : plan.candidates();
-    selected = rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound() ? rows : null;
+    verifier = segment.vectors().verifier();
+    selected = segment.fewCandidates();
   }
 
   private int[] candidates(RoaringBitmap selected) {
@@ -72,7 +51,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
 
   @Override
   public int size() {
-    return selected == null ? view.bound() : selected.getCardinality();
+    return selected == null ? segment.bound() : selected.getCardinality();
   }
 
   @Override
@@ -96,8 +75,8 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   }
 
   private void scanRows(int from, int to, TopHits hits, float[] scores, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
-    var complete = view.segment().vectors(slot).allHave(view.bound());
+    var matching = segment.matching(tally);
+    var complete = segment.vectors().allHave(segment.bound());
     var chosen = new int[BLOCK];
     // Matching rows are often clustered, so skip the gaps between candidates.
     int row = matching.nextCandidate(from);
@@ -105,7 +84,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
       query.deadline().check();
       var inChunk = store.rowsPerChunk() - row % store.rowsPerChunk();
       var count = Math.min(Math.min(BLOCK, inChunk), to - row);
-      view.segment().readVectorsAhead(slot, row, count);
+      segment.view().segment().readVectorsAhead(segment.slot(), row, count);
       var filterFirst = isFilterFirst(matching, hits);
       if (complete && !filterFirst) {
         verify(row, count);
@@ -119,15 +98,14 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
         tally.vectorsCompared(count * store.strideBytes());
         for (int i = 0; i < count; i++) {
           if (!(scores[i] < hits.floor()) && matching.matches(row + i)) {
-            hits.offer(scores[i], segment, row + i);
+            hits.offer(scores[i], segment.index(), row + i);
           }
         }
       } else {
         var first = row - row % store.rowsPerChunk();
         int found = 0;
         for (int i = 0; i < count; i++) {
-          if (view.segment().rows().hasVector(row + i, slot)
-              && (!filterFirst || matching.matches(row + i))) {
+          if (segment.hasVector(row + i) && (!filterFirst || matching.matches(row + i))) {
             verify(row + i, 1);
             chosen[found++] = row + i - first;
           }
@@ -136,7 +114,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
         tally.vectorsCompared(found * store.strideBytes());
         for (int i = 0; i < found; i++) {
           if (!(scores[i] < hits.floor()) && (filterFirst || matching.matches(first + chosen[i]))) {
-            hits.offer(scores[i], segment, first + chosen[i]);
+            hits.offer(scores[i], segment.index(), first + chosen[i]);
           }
         }
       }
@@ -160,12 +138,12 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
 
   private void scanCandidates(
       int[] rows, int from, int to, TopHits hits, float[] scores, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
+    var matching = segment.matching(tally);
     var inChunk = new int[BLOCK];
     int next = from;
-    while (next < to && rows[next] < view.bound()) {
+    while (next < to && rows[next] < segment.bound()) {
       query.deadline().check();
-      var count = sameChunk(store, rows, next, to, view.bound(), inChunk);
+      var count = sameChunk(store, rows, next, to, segment.bound(), inChunk);
       for (int i = 0; i < count && !verifier.coversVectors(); i++) {
         verify(rows[next + i], 1);
       }
@@ -175,9 +153,9 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
       for (int i = 0; i < count; i++) {
         var row = rows[next + i];
         if (!(scores[i] < hits.floor())
-            && view.segment().rows().hasVector(row, slot)
+            && segment.hasVector(row)
             && matching.candidateMatches(row)) {
-          hits.offer(scores[i], segment, row);
+          hits.offer(scores[i], segment.index(), row);
         }
       }
       next += count;
@@ -204,6 +182,6 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("exact_scan", segment, plan);
+    report.add("exact_scan", segment);
   }
 }

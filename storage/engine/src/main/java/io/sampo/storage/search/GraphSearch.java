@@ -1,6 +1,5 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.InlineCopy;
@@ -8,7 +7,6 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ProfileDetail;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.HashSet;
 import java.util.List;
@@ -45,9 +43,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private static final double SMALL_INLINE_EF = 0.85;
 
   private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final FilterPlan plan;
+  private final SearchedSegment segment;
   private final GraphIndex graph;
   private final WalkParams params;
   private final SegmentSearchStrategy fallback;
@@ -85,16 +81,12 @@ public final class GraphSearch implements SegmentSearchStrategy {
    */
   GraphSearch(
       NearestQuery query,
-      SegmentView view,
-      int segment,
-      FilterPlan plan,
+      SearchedSegment segment,
       GraphIndex graph,
       WalkParams params,
       SegmentSearchStrategy fallback) {
     this.query = query;
-    this.view = view;
     this.segment = segment;
-    this.plan = plan;
     this.graph = graph;
     this.params = params;
     this.fallback = fallback;
@@ -106,17 +98,17 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   boolean isTooNarrow(TopHits best) {
-    return !isScanned && params.searchEf().isTooNarrow(best.countOf(segment), best.size());
+    return !isScanned && params.searchEf().isTooNarrow(best.countOf(segment.index()), best.size());
   }
 
   GraphSearch widest() {
-    return new GraphSearch(query, view, segment, plan, graph, params.widest(), fallback);
+    return new GraphSearch(query, segment, graph, params.widest(), fallback);
   }
 
   @Override
   public void finish(TopHits best, UsageCounter tally) {
     if (isTooNarrow(best)) {
-      best.drop(segment);
+      best.drop(segment.index());
       widest().search(0, 1, best, tally);
     }
   }
@@ -127,9 +119,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   private long costNanos(int width) {
-    double candidateShare = (double) plan.estimate().max() / view.bound();
+    double candidateShare = (double) segment.maxMatches() / segment.bound();
     return params.scoringMode().costNanos(graph, width)
-        + (long) (candidateShare * TESTS_PER_BEAM_ROW * width * plan.testNanos());
+        + (long) (candidateShare * TESTS_PER_BEAM_ROW * width * segment.plan().testNanos());
   }
 
   private int expectedWidth() {
@@ -141,15 +133,15 @@ public final class GraphSearch implements SegmentSearchStrategy {
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     query.deadline().check();
     int wanted = params.wanted();
-    var scope = scope(new FilterMatchingRows(view, plan, tally));
+    var scope = scope(segment.matching(tally));
     var found = hits.another(wanted);
     boolean keepsEstimates =
         params.scoringMode() instanceof GraphScoringMode.Quantized(var isRescored) && !isRescored;
-    var collector = new GraphHits(found, segment, keepsEstimates);
+    var collector = new GraphHits(found, segment.index(), keepsEstimates);
     var form = fastestForm();
     boolean isReliable = params.scoringMode().walk(query, form, ef(), scope, wanted, collector);
     tally.vectorsCompared(params.scoringMode().comparedBytes(query, graph, expectedWidth()));
-    if (!isReliable || found.size() < Math.min(wanted, view.live())) {
+    if (!isReliable || found.size() < Math.min(wanted, segment.live())) {
       isScanned = true;
       fallback.search(0, fallback.size(), hits, tally);
       return;
@@ -157,9 +149,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
     if (params.scoringMode() instanceof GraphScoringMode.Vectors || collector.hasExactScores()) {
       // A walk neither verifies its vectors, nor rounds like a scan. Copies of a vector in other
       // segments and shards must get the same score, or they would not tie on every page.
-      var scorer = view.segment().vectors(view.slot(query.field())).scorer(query.vector());
+      var scorer = segment.vectors().scorer(query.vector());
       for (int i = 0; i < found.size(); i++) {
-        hits.offer(scorer.score(found.row(i)), segment, found.row(i));
+        hits.offer(scorer.score(found.row(i)), segment.index(), found.row(i));
       }
     } else {
       hits.addAll(found);
@@ -178,13 +170,16 @@ public final class GraphSearch implements SegmentSearchStrategy {
       graph.inlineCopy().countSearch(query.dense());
     }
     var copy = graph.inlineCopy().index();
-    isInline = copy != null && graph.cold().cached(view.segment().cache()).hasInlineCopy();
+    isInline =
+        copy != null && graph.cold().cached(segment.view().segment().cache()).hasInlineCopy();
     return copy != null && isInline ? copy : graph;
   }
 
   /** Returns true if there is no filter, and few rows or none are deleted. */
   private boolean rejectsFew() {
-    return plan.matchesAll() && params.group() == null && params.accepted() >= MIN_FEW_DELETED;
+    return segment.plan().matchesAll()
+        && params.group() == null
+        && params.accepted() >= MIN_FEW_DELETED;
   }
 
   /** Returns the beam for the form of the graph that was chosen. */
@@ -201,11 +196,11 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private GraphSearchFilter scope(FilterMatchingRows matching) {
     var group = params.group();
     boolean isWhole =
-        view.live() == view.bound()
-            && (plan.matchesAll()
+        segment.live() == segment.bound()
+            && (segment.plan().matchesAll()
                 || (group != null
-                    && plan.exact()
-                    && plan.estimate().min() == group.getLongCardinality()));
+                    && segment.plan().exact()
+                    && segment.plan().estimate().min() == group.getLongCardinality()));
     @Nullable IntPredicate accepted = isWhole ? null : matching::matches;
     double scanCost = (double) fallback.costNanos() / Math.max(1, costNanos(params.ef()));
     return new GraphSearchFilter(
@@ -226,7 +221,10 @@ public final class GraphSearch implements SegmentSearchStrategy {
     addExcluded(query.search().filter(), ids);
     return ids.isEmpty()
         ? new int[0]
-        : view.rowsOf(ids).stream().filter(row -> row < view.bound()).limit(MAX_HINTS).toArray();
+        : segment.view().rowsOf(ids).stream()
+            .filter(row -> row < segment.bound())
+            .limit(MAX_HINTS)
+            .toArray();
   }
 
   private static void addExcluded(Filter filter, Set<PointId> ids) {
@@ -255,7 +253,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   @Override
   public void describe(SegmentReport report) {
     var whole = params.skips() ? "acorn_graph" : isInline ? "inline_graph" : "graph";
-    var step = report.add(params.group() == null ? whole : "payload_graph", segment, plan);
+    var step = report.add(params.group() == null ? whole : "payload_graph", segment);
     step.set(ProfileDetail.HNSW_EF, ef());
     if (isScanned) {
       step.put(ProfileDetail.FALLBACK, true);

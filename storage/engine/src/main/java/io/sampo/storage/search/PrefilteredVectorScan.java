@@ -1,7 +1,5 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import io.sampo.storage.segment.scoring.VectorBatchScorer;
@@ -13,16 +11,12 @@ import org.roaringbitmap.RoaringBitmap;
  * Scores the candidate rows of a selective filter, one block at a time. Designed for the quantized
  * vectors of a graph, which are a quarter of the original size.
  *
- * @param segment index of the segment in the searched list, recorded in hits
  * @param candidates the filter plan's candidate rows
  * @param newScorer creates a scorer for each thread
  */
 record PrefilteredVectorScan(
     NearestQuery query,
-    SegmentView view,
-    int segment,
-    int slot,
-    FilterPlan plan,
+    SearchedSegment segment,
     RoaringBitmap candidates,
     long bytesPerRow,
     Supplier<VectorBatchScorer> newScorer)
@@ -49,21 +43,21 @@ record PrefilteredVectorScan(
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
+    var matching = segment.matching(tally);
     var scorer = newScorer.get();
     var rows = new int[BLOCK];
     var scores = new float[BLOCK];
     var left = from(from);
-    boolean isComplete = view.segment().vectors(slot).allHave(view.bound());
+    boolean isComplete = segment.vectors().allHave(segment.bound());
     for (int next = from; next < to; next += BLOCK) {
       query.deadline().check();
       int count = take(left, Math.min(BLOCK, to - next), rows);
       scorer.scores(rows, count, scores);
       for (int i = 0; i < count; i++) {
         if (!(scores[i] < hits.floor())
-            && (isComplete || view.segment().rows().hasVector(rows[i], slot))
+            && (isComplete || segment.hasVector(rows[i]))
             && matching.candidateMatches(rows[i])) {
-          hits.offer(scores[i], segment, rows[i]);
+          hits.offer(scores[i], segment.index(), rows[i]);
         }
       }
     }
@@ -86,7 +80,7 @@ record PrefilteredVectorScan(
     int count = 0;
     for (int i = 0; i < most; i++) {
       int row = left.next();
-      if (row < view.bound()) {
+      if (row < segment.bound()) {
         rows[count++] = row;
       }
     }
@@ -95,6 +89,6 @@ record PrefilteredVectorScan(
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("candidate_scan", segment, plan);
+    report.add("candidate_scan", segment);
   }
 }

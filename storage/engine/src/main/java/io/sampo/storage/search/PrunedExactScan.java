@@ -1,10 +1,8 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.QuantizedScanPrefilter;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.segment.DenseFieldStorage;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import org.roaringbitmap.PeekableIntIterator;
@@ -16,10 +14,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 record PrunedExactScan(
     NearestQuery query,
-    SegmentView view,
-    int segment,
-    int slot,
-    FilterPlan plan,
+    SearchedSegment segment,
     DenseFieldStorage dense,
     QuantizedRows pruningVectors)
     implements SegmentSearchStrategy {
@@ -30,7 +25,7 @@ record PrunedExactScan(
 
   @Override
   public int size() {
-    return view.bound();
+    return segment.bound();
   }
 
   @Override
@@ -41,7 +36,7 @@ record PrunedExactScan(
   @Override
   public long costNanos() {
     return SearchCostModel.scanPrefilter(
-        Math.min(plan.estimate().max(), view.bound()),
+        Math.min(segment.maxMatches(), segment.bound()),
         query.search().limit(),
         pruningVectors.strideBytes(),
         dense.rows().scoringCostBytes());
@@ -49,7 +44,7 @@ record PrunedExactScan(
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
+    var matching = segment.matching(tally);
     var test = new QuantizedScanPrefilter(pruningVectors, query.dense());
     var scorer = dense.scorer(query.vector());
     var candidates = matching.candidates();
@@ -65,9 +60,9 @@ record PrunedExactScan(
       for (int i = 0; i < kept; i++) {
         float score = scorer.score(rows[i]);
         if (!(score < hits.floor())
-            && view.segment().rows().hasVector(rows[i], slot)
+            && segment.hasVector(rows[i])
             && matching.candidateMatches(rows[i])) {
-          hits.offer(score, segment, rows[i]);
+          hits.offer(score, segment.index(), rows[i]);
         }
       }
     }
@@ -84,6 +79,6 @@ record PrunedExactScan(
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("pruned_exact_scan", segment, plan);
+    report.add("pruned_exact_scan", segment);
   }
 }

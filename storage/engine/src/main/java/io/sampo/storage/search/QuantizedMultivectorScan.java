@@ -1,13 +1,11 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.segment.MultivectorFieldStorage;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -17,15 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Scans multivectors in two steps. It first computes an upper bound on each row's MaxSim score from
  * binary-quantized vectors. It then computes exact scores for the rows that could be top hits.
  *
- * @param segment index of the segment in the searched list, recorded in hits
  * @param nanosPerPoint estimated cost of scoring one point exactly
  */
 record QuantizedMultivectorScan(
     NearestQuery query,
-    SegmentView view,
-    int segment,
+    SearchedSegment segment,
     MultivectorFieldStorage vectors,
-    FilterPlan plan,
     long nanosPerPoint)
     implements SegmentSearchStrategy {
   /** Error margin in standard errors. One estimate in 160 exceeds it and may be missed. */
@@ -47,7 +42,7 @@ record QuantizedMultivectorScan(
 
   @Override
   public int size() {
-    return view.bound();
+    return segment.bound();
   }
 
   @Override
@@ -57,12 +52,12 @@ record QuantizedMultivectorScan(
 
   @Override
   public long costNanos() {
-    long points = Math.min(plan.estimate().max(), view.bound());
+    long points = Math.min(segment.maxMatches(), segment.bound());
     double blocks =
         Math.ceil(
-            vectors.first(view.bound())
+            vectors.first(segment.bound())
                 / (double) BinaryQuantizedBlockEncoder.BLOCK
-                / view.bound()
+                / segment.bound()
                 * points);
     return (long) (blocks * ((VectorValue.Multi) query.vector()).rows() * BLOCK_NANOS)
         + Math.min(points, 4 * FIRST_PASS_ROWS) * nanosPerPoint;
@@ -84,8 +79,8 @@ record QuantizedMultivectorScan(
    */
   private void scan(
       int from, int to, float margin, BitSet scored, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
-    var bounds = new Bounds(vectors.codes().upTo(vectors.first(view.bound())), margin);
+    var matching = segment.matching(tally);
+    var bounds = new Bounds(vectors.codes().upTo(vectors.first(segment.bound())), margin);
     var highest = new float[to - from];
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
@@ -109,7 +104,7 @@ record QuantizedMultivectorScan(
     long compared = 0;
     for (int row : promising.rows()) {
       if (highest[row - from] > hits.boundFloor()) {
-        hits.offer(scorer.score(row), segment, row, highest[row - from]);
+        hits.offer(scorer.score(row), segment.index(), row, highest[row - from]);
         scored.set(row - from);
         compared++;
       }
@@ -118,7 +113,7 @@ record QuantizedMultivectorScan(
     for (int row = from; row < to; row++) {
       if (highest[row - from] > hits.boundFloor() && matching.candidateMatches(row)) {
         query.deadline().check();
-        hits.offer(scorer.score(row), segment, row, highest[row - from]);
+        hits.offer(scorer.score(row), segment.index(), row, highest[row - from]);
         scored.set(row - from);
         compared++;
       }
@@ -238,6 +233,6 @@ record QuantizedMultivectorScan(
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("binary_scan", segment, plan);
+    report.add("binary_scan", segment);
   }
 }

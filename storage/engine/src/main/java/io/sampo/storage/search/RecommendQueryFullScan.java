@@ -1,7 +1,5 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.row.RowsSortedByPointId;
 import io.sampo.storage.segment.scoring.SearchCostModel;
@@ -15,14 +13,8 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
   private static final int CHECK_EVERY = 1 << 8;
   private static final long PART_NANOS = 250_000;
 
-  /** Fraction of rows that a filter must select for a full scan to replace per-row lookups. */
-  private static final double SELECTIVE = 0.5;
-
   private final RecommendTopKQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
+  private final SearchedSegment segment;
   private final int @Nullable [] candidates;
 
   /** The order of the rows if there are no candidates. It is scanned backwards. */
@@ -30,23 +22,18 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
 
   private final boolean isInIdOrder;
 
-  RecommendQueryFullScan(
-      RecommendTopKQuery query, SegmentView view, int segment, int slot, FilterPlan plan) {
+  RecommendQueryFullScan(RecommendTopKQuery query, SearchedSegment segment) {
     this.query = query;
-    this.view = view;
     this.segment = segment;
-    this.slot = slot;
-    this.plan = plan;
-    var rows = plan.matchesAll() ? null : plan.candidates();
-    candidates =
-        rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound()
-            ? rows.toArray()
-            : null;
+    var rows = segment.fewCandidates();
+    candidates = rows == null ? null : rows.toArray();
     // The order of the ids costs random reads, which pay off only where the best score is common.
-    var byId = view.segment().order();
+    var byId = segment.view().segment().order();
     isInIdOrder = byId.isSorted() || (candidates == null && query.score().isContext());
     order =
-        isInIdOrder ? byId.upTo(view.bound()) : new RowsSortedByPointId.Sorted(view.bound(), null);
+        isInIdOrder
+            ? byId.upTo(segment.bound())
+            : new RowsSortedByPointId.Sorted(segment.bound(), null);
   }
 
   @Override
@@ -71,13 +58,13 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
   }
 
   private long strideBytes() {
-    return view.segment().vectors(slot).averageBytes();
+    return segment.vectors().averageBytes();
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var scorer = new RecommendQueryRowScorer(query, view, slot);
-    var matching = new FilterMatchingRows(view, plan, tally);
+    var scorer = new RecommendQueryRowScorer(query, segment);
+    var matching = segment.matching(tally);
     float maxScore = query.score().maxScore();
     long compared = 0;
     for (int i = from; i < to; i++) {
@@ -86,16 +73,16 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
       }
       int place = size() - 1 - i;
       int row = candidates == null ? order.row(place) : candidates[place];
-      if (row >= view.bound()) {
+      if (row >= segment.bound()) {
         continue;
       }
-      if (hits.floor() >= maxScore && !hits.admits(maxScore, segment, row)) {
+      if (hits.floor() >= maxScore && !hits.admits(maxScore, segment.index(), row)) {
         if (isInIdOrder) {
           break;
         }
-      } else if (view.segment().rows().hasVector(row, slot) && matching.matches(row)) {
+      } else if (segment.hasVector(row) && matching.matches(row)) {
         compared++;
-        hits.offer(scorer.score(row), segment, row);
+        hits.offer(scorer.score(row), segment.index(), row);
       }
     }
     tally.vectorsCompared(compared * scorer.vectors() * scorer.bytes());
@@ -117,6 +104,6 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("examples_scan", segment, plan);
+    report.add("examples_scan", segment);
   }
 }

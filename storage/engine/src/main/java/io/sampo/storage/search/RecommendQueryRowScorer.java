@@ -1,7 +1,6 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.segment.RowScorer;
-import io.sampo.storage.segment.SegmentView;
 
 /** Scores single rows of one segment against all examples of a search. Not thread-safe. */
 final class RecommendQueryRowScorer {
@@ -10,14 +9,14 @@ final class RecommendQueryRowScorer {
   private final float[] similarities;
   private final long bytes;
 
-  RecommendQueryRowScorer(RecommendTopKQuery query, SegmentView view, int slot) {
+  RecommendQueryRowScorer(RecommendTopKQuery query, SearchedSegment segment) {
     score = query.score();
     scorers =
         score.vectors().stream()
-            .map(vector -> view.segment().vectors(slot).scorer(query.field().toQuery(vector)))
+            .map(vector -> segment.vectors().scorer(query.field().toQuery(vector)))
             .toArray(RowScorer[]::new);
     similarities = new float[scorers.length];
-    bytes = view.segment().vectors(slot).averageBytes();
+    bytes = segment.vectors().averageBytes();
   }
 
   float score(int row) {

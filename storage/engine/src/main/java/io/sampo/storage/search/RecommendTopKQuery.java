@@ -89,10 +89,11 @@ record RecommendTopKQuery(
     return new NearestQuery(field, nearest, value, Float.NEGATIVE_INFINITY, deadline);
   }
 
-  private SegmentSearchStrategy searcher(SegmentView view, int segment, int slot) {
+  private SegmentSearchStrategy searcher(SegmentView view, int index, int slot) {
     var filter = FilterPlan.of(search.filter(), view, deadline);
-    var scan = new RecommendQueryFullScan(this, view, segment, slot, filter);
-    var vectors = view.segment().vectors(slot);
+    var segment = new SearchedSegment(view, index, slot, filter);
+    var scan = new RecommendQueryFullScan(this, segment);
+    var vectors = segment.vectors();
     var graph = vectors.graph();
     long scannedRows = graph == null || search.params().exact() ? scan.size() : 0;
     vectors.verifier().verifyCached(view.segment(), scannedRows, deadline);
@@ -109,7 +110,7 @@ record RecommendTopKQuery(
     double accepted =
         FilterMatchingRows.estimate(view, FilterMatchingRows.sample(view, filter)) / view.bound();
     int width = (int) Math.min(ef, graph.linked());
-    var target = new ExampleSegment(view, segment, slot, filter, graph, width, accepted, scan);
+    var target = new ExampleSegment(segment, graph, width, accepted, scan);
     var walk =
         score.start() < 0
             ? new BestScoreRecommendSearch(this, target)

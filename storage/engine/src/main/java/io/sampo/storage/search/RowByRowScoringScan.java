@@ -1,8 +1,6 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.RowScorer;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
 import java.util.function.Supplier;
@@ -10,17 +8,13 @@ import java.util.function.Supplier;
 /**
  * Scores matching rows one at a time with a {@code RowScorer}. Works for any vector type.
  *
- * @param segment index of the segment in the searched list, recorded in hits
  * @param nanosPerRow estimated cost of scoring one row
  * @param bytesPerRow bytes read to score one row
  * @param newScorer creates a scorer for each thread
  */
 record RowByRowScoringScan(
     NearestQuery query,
-    SegmentView view,
-    int segment,
-    int slot,
-    FilterPlan plan,
+    SearchedSegment segment,
     long nanosPerRow,
     long bytesPerRow,
     Supplier<RowScorer> newScorer)
@@ -29,7 +23,7 @@ record RowByRowScoringScan(
 
   @Override
   public int size() {
-    return view.bound();
+    return segment.bound();
   }
 
   @Override
@@ -40,35 +34,36 @@ record RowByRowScoringScan(
 
   @Override
   public long costNanos() {
-    long candidates = Math.min(plan.estimate().max(), view.bound());
-    return plan.exact() || isScoringCheap()
+    long candidates = Math.min(segment.maxMatches(), segment.bound());
+    return segment.plan().exact() || isScoringCheap()
         ? candidates * nanosPerRow
-        : candidates * plan.testNanos() + plan.estimate().expected() * nanosPerRow;
+        : candidates * segment.plan().testNanos()
+            + segment.plan().estimate().expected() * nanosPerRow;
   }
 
   /** Returns true if scoring a row costs less than testing it. */
   private boolean isScoringCheap() {
-    return nanosPerRow < plan.testNanos();
+    return nanosPerRow < segment.plan().testNanos();
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
-    var rows = view.segment().rows();
+    var matching = segment.matching(tally);
+    var rows = segment.view().segment().rows();
     var scorer = newScorer.get();
     // For sparse vectors, a score of 0 means no overlap and is not a hit.
-    boolean isSparse = view.segment().vectors(slot) instanceof SparseFieldStorage;
+    boolean isSparse = segment.vectors() instanceof SparseFieldStorage;
     long compared = 0;
     for (int row = matching.nextCandidate(from); row < to; row = matching.nextCandidate(row + 1)) {
       boolean scoresFirst = isScoringCheap() && hits.floor() > Float.NEGATIVE_INFINITY;
-      if (rows.hasVector(row, slot) && (scoresFirst || matching.candidateMatches(row))) {
+      if (rows.hasVector(row, segment.slot()) && (scoresFirst || matching.candidateMatches(row))) {
         query.deadline().check();
         float score = scorer.score(row);
         compared++;
         if (!(score < hits.floor())
             && !(isSparse && score == 0)
             && (!scoresFirst || matching.candidateMatches(row))) {
-          hits.offer(score, segment, row);
+          hits.offer(score, segment.index(), row);
         }
       }
     }
@@ -77,6 +72,6 @@ record RowByRowScoringScan(
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("row_scan", segment, plan);
+    report.add("row_scan", segment);
   }
 }

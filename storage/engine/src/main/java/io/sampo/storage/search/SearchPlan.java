@@ -112,9 +112,9 @@ public final class SearchPlan {
 
   private final NearestQuery query;
   private final SegmentView view;
-  private final int segment;
   private final int slot;
   private final FilterPlan filter;
+  private final SearchedSegment searched;
   private final SearchVerifier verifier;
   private final PlanOption.Policy policy;
 
@@ -146,7 +146,6 @@ public final class SearchPlan {
     this.policy = policy;
     this.query = query;
     this.view = view;
-    this.segment = segment;
     this.slot = slot;
     this.isApproximate = isApproximate;
     var search = query.search();
@@ -163,7 +162,8 @@ public final class SearchPlan {
             query.deadline());
     boolean isExact = !isApproximate || search.params().exact();
     filter = isExact ? plan : FilterMatchingRows.sample(view, plan);
-    verifier = view.segment().vectors(slot).verifier();
+    searched = new SearchedSegment(view, segment, slot, filter);
+    verifier = searched.vectors().verifier();
     verifier.verifyCached(view.segment(), isExact ? filter.estimate().max() : 0, query.deadline());
   }
 
@@ -334,13 +334,13 @@ public final class SearchPlan {
     var estimating = cheapest(multi, wanted, new GraphScoringMode.Multivectors(scoring), scan);
     return isRescored
         ? new OversampleAndRescoreSearch(
-            estimating, rows, wanted, multi, query.vector(), segment, null)
+            estimating, rows, wanted, multi, query.vector(), searched.index(), null)
         : withVerifiedIndex(estimating);
   }
 
   /** Chooses between the inverted index and a scan of filter candidates. */
   private SegmentSearchStrategy choose(SparseFieldStorage sparse) {
-    var postings = new SparsePostingListScan(query, view, segment, sparse, filter);
+    var postings = new SparsePostingListScan(query, searched, sparse);
     var rows = exactRowScan(SearchCostModel.SPARSE_ROW);
     if (sparse.isApproximate() && query.search().params().exact()) {
       return rows;
@@ -352,7 +352,7 @@ public final class SearchPlan {
   private @Nullable SegmentSearchStrategy choose(DenseFieldStorage dense) {
     var params = query.search().params();
     var graph = dense.graph();
-    var rows = new ExactDenseScan(query, view, segment, slot, dense.rows(), filter);
+    var rows = new ExactDenseScan(query, searched, dense.rows());
     if (params.exact()) {
       return exact(rows, dense);
     }
@@ -384,7 +384,7 @@ public final class SearchPlan {
         aimsAtRecall && wanted < view.bound() ? new UnquantizedFallback(unquantized) : null;
     return isRescored
         ? new OversampleAndRescoreSearch(
-            estimating, rows, wanted, dense, query.vector(), segment, fallback)
+            estimating, rows, wanted, dense, query.vector(), searched.index(), fallback)
         : withVerifiedIndex(estimating);
   }
 
@@ -408,7 +408,7 @@ public final class SearchPlan {
         Math.max(
             ef, Math.min(ef, Integer.MAX_VALUE) * oversampled / (OVERSAMPLING_PER_BEAM * least));
     var beam = HnswSearchBeamWidth.of(widenedEf, least + least / 2, share).atMost(graph.linked());
-    return new ColdSegment(query, view, segment, filter, graph, cached, beam, policy);
+    return new ColdSegment(query, searched, graph, cached, beam, policy);
   }
 
   private boolean isLeftOut() {
@@ -423,7 +423,7 @@ public final class SearchPlan {
     if (pruningVectors == null || (!verifier.coversIndex() && !filter.matchesAll())) {
       return rows;
     }
-    var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, pruningVectors);
+    var scan = new PrunedExactScan(query, searched, dense, pruningVectors);
     return policy.uses(PlanOption.PRUNED_SCAN, scan.costNanos() < rows.costNanos())
         ? withVerifiedIndex(scan)
         : rows;
@@ -437,7 +437,8 @@ public final class SearchPlan {
     var estimating =
         rowScan(SearchCostModel.rows(1, bytes, false), bytes, () -> codes.get()::score);
     var exact = exactRowScan(SearchCostModel.rows(1, dense.averageBytes(), false));
-    return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment, isRescored);
+    return new QuantizedScanWithFallback(
+        estimating, exact, codes, wanted, searched.index(), isRescored);
   }
 
   /**
@@ -455,7 +456,7 @@ public final class SearchPlan {
     var exact =
         candidateScan(candidates, dense.averageBytes(), () -> dense.blockScorer(query.dense()));
     return new QuantizedScanWithFallback(
-        estimating, exact, codes, countRescored(ranking), segment, true);
+        estimating, exact, codes, countRescored(ranking), searched.index(), true);
   }
 
   private RowByRowScoringScan exactRowScan(long nanosPerRow) {
@@ -465,14 +466,12 @@ public final class SearchPlan {
 
   private RowByRowScoringScan rowScan(
       long nanosPerRow, long bytesPerRow, Supplier<RowScorer> newScorer) {
-    return new RowByRowScoringScan(
-        query, view, segment, slot, filter, nanosPerRow, bytesPerRow, newScorer);
+    return new RowByRowScoringScan(query, searched, nanosPerRow, bytesPerRow, newScorer);
   }
 
   private PrefilteredVectorScan candidateScan(
       RoaringBitmap candidates, long bytesPerRow, Supplier<VectorBatchScorer> newScorer) {
-    return new PrefilteredVectorScan(
-        query, view, segment, slot, filter, candidates, bytesPerRow, newScorer);
+    return new PrefilteredVectorScan(query, searched, candidates, bytesPerRow, newScorer);
   }
 
   /** Returns a scan of packed codes if the filter's rows recur, and otherwise {@code chosen}. */
@@ -485,7 +484,7 @@ public final class SearchPlan {
         || !filter.exact()
         || rows.getCardinality() < MIN_ROWS_FOR_CODES
         || rows.last() >= view.bound()
-        || !BinaryQuantizedBlockEncoder.supports(query.distance())) {
+        || !QuantizedRows.supports(query.distance())) {
       return chosen;
     }
     long blocks = Math.ceilDiv(rows.getCardinality(), BinaryQuantizedBlockEncoder.BLOCK);
@@ -507,8 +506,7 @@ public final class SearchPlan {
         graph == null
             ? BACKLOG_ERROR_MARGIN
             : graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
-    return new CodedSegment(
-        query, view, segment, slot, dense.rows(), filter, table, blocks, errorMargin);
+    return new CodedSegment(query, searched, dense.rows(), table, blocks, errorMargin);
   }
 
   /** Returns a graph search, or {@code scan} if that is cheaper. */
@@ -573,7 +571,7 @@ public final class SearchPlan {
     }
     var walk =
         new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, usesAcorn, group);
-    return new GraphSearch(query, view, segment, filter, graph, walk, scan);
+    return new GraphSearch(query, searched, graph, walk, scan);
   }
 
   /**
@@ -621,7 +619,7 @@ public final class SearchPlan {
   /** Returns the cheapest scan, exact or quantized, of a dense vector field. */
   private SegmentSearchStrategy scan(ExactDenseScan rows, DenseFieldStorage dense) {
     var graph = dense.graph();
-    if (!BinaryQuantizedBlockEncoder.supports(query.distance())
+    if (!QuantizedRows.supports(query.distance())
         || (graph == null && view.bound() < MIN_ROWS_FOR_CODES)) {
       return rows;
     }
@@ -638,7 +636,7 @@ public final class SearchPlan {
           PlanOption.CANDIDATE_SCAN,
           estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos))) {
         return new OversampleAndRescoreSearch(
-            estimates, rows, countRescored(ranking), dense, query.vector(), segment, null);
+            estimates, rows, countRescored(ranking), dense, query.vector(), searched.index(), null);
       }
     }
     if (!policy.uses(PlanOption.BINARY_SCAN, least < rows.costNanos())) {
@@ -657,13 +655,12 @@ public final class SearchPlan {
 
   /** Returns the cheapest scan, exact or quantized, of a multivector field. */
   private SegmentSearchStrategy scan(RowByRowScoringScan rows, MultivectorFieldStorage multi) {
-    if (!BinaryQuantizedBlockEncoder.supports(query.distance())
+    if (!QuantizedRows.supports(query.distance())
         || multi.first(view.bound()) < MIN_ROWS_FOR_CODES) {
       return rows;
     }
     var codes =
-        new QuantizedMultivectorScan(
-            query, view, segment, multi, filter, multi.rowScoringNanos(query.vector()));
+        new QuantizedMultivectorScan(query, searched, multi, multi.rowScoringNanos(query.vector()));
     return policy.uses(PlanOption.BINARY_SCAN, codes.costNanos() < rows.costNanos()) ? codes : rows;
   }
 

@@ -65,10 +65,10 @@ public final class SegmentReport {
    * Adds a segment, and returns its step for further details.
    *
    * @param method the name of the search method, as the manual lists it
-   * @param segment the index of the segment in the searched list
    */
-  ProfileStep add(String method, int segment, FilterPlan filter) {
-    var step = addRows(segment, filter).put(ProfileDetail.METHOD, method);
+  ProfileStep add(String method, SearchedSegment segment) {
+    var filter = segment.plan();
+    var step = addRows(segment.index(), filter).put(ProfileDetail.METHOD, method);
     if (!filter.matchesAll()) {
       var tested = filter.candidates() == null ? "row_tests" : "index_and_row_tests";
       step.put(ProfileDetail.FILTER, filter.exact() ? "index" : tested);

@@ -1,10 +1,8 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.sparse.BlockScores;
 import io.sampo.storage.index.sparse.Postings;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
 import org.roaringbitmap.PeekableIntIterator;
@@ -26,21 +24,16 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
   private static final double NANOS_PER_ROW = 0.1;
 
   private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final FilterPlan plan;
+  private final SearchedSegment segment;
   private final Postings[] postings;
   private final float[] factors;
   private final long count;
 
-  SparsePostingListScan(
-      NearestQuery query, SegmentView view, int segment, SparseFieldStorage slot, FilterPlan plan) {
+  SparsePostingListScan(NearestQuery query, SearchedSegment segment, SparseFieldStorage sparse) {
     this.query = query;
-    this.view = view;
     this.segment = segment;
-    this.plan = plan;
     var weights = (VectorValue.Sparse) query.vector();
-    var index = slot.upTo(view.bound(), weights.indices(), query.deadline());
+    var index = sparse.upTo(segment.bound(), weights.indices(), query.deadline());
     factors = weights.values();
     postings = new Postings[factors.length];
     long all = 0;
@@ -53,12 +46,12 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
 
   @Override
   public int size() {
-    return count == 0 ? 0 : view.bound();
+    return count == 0 ? 0 : segment.bound();
   }
 
   @Override
   public int unitsPerTask() {
-    long rows = PART * (long) view.bound() / Math.max(1, count);
+    long rows = PART * (long) segment.bound() / Math.max(1, count);
     return Math.clamp(rows, BlockScores.ROWS, Integer.MAX_VALUE);
   }
 
@@ -69,7 +62,7 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
+    var matching = segment.matching(tally);
     var candidates = matching.candidates() == null ? null : matching.candidates().getIntIterator();
     var sums = new BlockScores();
     var next = new int[postings.length];
@@ -92,7 +85,7 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
             && sum != 0
             && (candidates == null || contains(candidates, row))
             && matching.candidateMatches(row)) {
-          hits.offer(sum, segment, row);
+          hits.offer(sum, segment.index(), row);
         }
       }
     }
@@ -117,6 +110,6 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("inverted_index", segment, plan);
+    report.add("inverted_index", segment);
   }
 }

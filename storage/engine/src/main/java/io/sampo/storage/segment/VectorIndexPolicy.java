@@ -3,7 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.index.sparse.WeightEncoding;
-import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
+import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Modifier;
@@ -122,7 +122,7 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
    * larger than the original vectors, so users must opt in with {@code inline_storage: true}.
    */
   private boolean usesInlineStorage(VectorField field, HnswConfig hnsw) {
-    if (!field.isPlain() || !BinaryQuantizedBlockEncoder.supports(field.distance())) {
+    if (!field.isPlain() || !QuantizedRows.supports(field.distance())) {
       return false;
     }
     return Boolean.TRUE.equals(hnsw.inlineStorage())
@@ -136,7 +136,7 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
 
   private static boolean isScannable(VectorField field) {
     return field.isPlain()
-        && BinaryQuantizedBlockEncoder.supports(field.distance())
+        && QuantizedRows.supports(field.distance())
         && field.size() >= MIN_SCAN_DIMENSION;
   }
 

@@ -189,15 +189,14 @@ class GraphSearchTest {
               new GraphScoringMode.Vectors(),
               false,
               null);
+      var searched = new SearchedSegment(segment, number, 0, plan);
       searcher =
           new GraphSearch(
               query,
-              segment,
-              number,
-              plan,
+              searched,
               Objects.requireNonNull(slot.graph()),
               walk,
-              new ExactDenseScan(query, segment, number, 0, slot.rows(), plan));
+              new ExactDenseScan(query, searched, slot.rows()));
       try (var tally = view.usage().tally()) {
         searcher.search(0, 1, best, tally);
       }

@@ -356,7 +356,8 @@ class IndexedWalkTest {
         var segment = view.segments().get(i);
         var plan = FilterPlan.of(search.filter(), segment, EngineHarness.LATE);
         var slot = (DenseFieldStorage) segment.segment().vectors(0);
-        var scan = new ExactDenseScan(query, segment, i, 0, slot.rows(), plan);
+        var searched = new SearchedSegment(segment, i, 0, plan);
+        var scan = new ExactDenseScan(query, searched, slot.rows());
         var graph = slot.graph();
         double accepted = search.filter().equals(Filter.ALL) ? 1 : 0.125;
         SegmentSearchStrategy searcher =
@@ -364,9 +365,7 @@ class IndexedWalkTest {
                 ? scan
                 : new GraphSearch(
                     query,
-                    segment,
-                    i,
-                    plan,
+                    searched,
                     graph,
                     new GraphSearch.WalkParams(
                         new HnswSearchBeamWidth(60, 60, 1),

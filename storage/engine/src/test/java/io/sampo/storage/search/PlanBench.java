@@ -200,25 +200,31 @@ final class PlanBench {
     ways.put("planned", (query, of) -> SearchPlan.of(List.of(of), query).getFirst());
     ways.put(
         "rows",
-        (query, of) -> new ExactDenseScan(query, of, 0, slot, dense.rows(), plan(query, of)));
+        (query, of) ->
+            new ExactDenseScan(
+                query, new SearchedSegment(of, 0, slot, plan(query, of)), dense.rows()));
     ways.put(
         "codes",
         (query, of) ->
             new BinaryQuantizedScan(
                 new CodedSegment(
-                    query, of, 0, slot, dense.rows(), plan(query, of), graph.table(), 1, 2.5f)));
+                    query,
+                    new SearchedSegment(of, 0, slot, plan(query, of)),
+                    dense.rows(),
+                    graph.table(),
+                    1,
+                    2.5f)));
     ways.put(
         "graph",
         (query, of) -> {
           var plan = plan(query, of);
           double share = Math.max(1, plan.estimate().expected()) / (double) of.bound();
 
-          var rest = new ExactDenseScan(query, of, 0, slot, dense.rows(), plan);
+          var searched = new SearchedSegment(of, 0, slot, plan);
+          var rest = new ExactDenseScan(query, searched, dense.rows());
           return new GraphSearch(
               query,
-              of,
-              0,
-              plan,
+              searched,
               graph,
               new GraphSearch.WalkParams(
                   new HnswSearchBeamWidth(EF, EF, 1),

@@ -131,13 +131,14 @@ class PrunedExactScanTest {
                 "", new VectorValue.Dense(vector()), filters.get(i % 4), EXACT, null, 1 + i % 25);
         var query = NearestQuery.of(snapshot.schema().require(""), search, EngineHarness.LATE);
         var plan = FilterPlan.of(search.filter(), view, EngineHarness.LATE);
-        var all = new ExactDenseScan(query, view, 0, 0, dense.rows(), plan);
+        var searched = new SearchedSegment(view, 0, 0, plan);
+        var all = new ExactDenseScan(query, searched, dense.rows());
         var planned = SearchPlan.of(List.of(view), query).getFirst();
         var pruningVectors = requireNonNull(dense.graph()).pruningVectors();
         var searcher =
             pruningVectors == null
                 ? planned
-                : new PrunedExactScan(query, view, 0, 0, plan, dense, pruningVectors);
+                : new PrunedExactScan(query, searched, dense, pruningVectors);
         assertThat(found(searcher, view, query)).isEqualTo(found(all, view, query));
         if (i == 0) {
           assertThat(planned instanceof PrunedExactScan).isEqualTo(distance != Distance.MANHATTAN);
