@@ -3,8 +3,12 @@ package io.sampo.node.config;
 import java.util.List;
 import java.util.Optional;
 
-/** One raw configuration value with its dotted key and its origin. */
-record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
+/**
+ * One raw configuration value with its dotted key.
+ *
+ * @param origin the file and line, or the environment variable, as an error names it
+ */
+record ConfigEntry(String path, RawValue value, String origin) {
 
   /** The YAML type of a raw value. */
   sealed interface RawValue {

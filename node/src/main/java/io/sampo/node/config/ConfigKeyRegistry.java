@@ -4,7 +4,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.runtime.settings.ConfigKey;
-import io.sampo.runtime.settings.ConfigSyntax;
+import io.sampo.runtime.settings.ConfigType.Shape;
 import io.sampo.runtime.settings.KeyGroup;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.schema.KeySuggester;
@@ -83,7 +83,7 @@ final class ConfigKeyRegistry {
   static Optional<ConfigKey<?>> enclosingFreeFormSection(String path) {
     for (var end = path.lastIndexOf('.'); end > 0; end = path.lastIndexOf('.', end - 1)) {
       var key = KEYS.get(path.substring(0, end));
-      if (key != null && key.syntax() instanceof ConfigSyntax.Tree) {
+      if (key != null && key.type().shape() == Shape.TREE) {
         return Optional.of(key);
       }
     }

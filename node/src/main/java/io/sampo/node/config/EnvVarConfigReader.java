@@ -1,6 +1,5 @@
 package io.sampo.node.config;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -22,16 +21,17 @@ final class EnvVarConfigReader {
 
   /** Reads the variables that start with {@code prefix}, in the order of their names. */
   static ConfigLayer read(Map<String, String> variables, String prefix) {
-    var entries = new ArrayList<ConfigEntry>();
-    variables.entrySet().stream()
-        .filter(variable -> variable.getKey().regionMatches(true, 0, prefix, 0, prefix.length()))
-        .sorted(Map.Entry.comparingByKey(ORDER))
-        .forEach(variable ->
-            entries.add(
+    var entries =
+        variables.entrySet().stream()
+            .filter(
+                variable -> variable.getKey().regionMatches(true, 0, prefix, 0, prefix.length()))
+            .sorted(Map.Entry.comparingByKey(ORDER))
+            .map(variable ->
                 new ConfigEntry(
                     path(variable.getKey().substring(prefix.length())),
                     new ConfigEntry.RawValue.Scalar(withoutLineEnd(variable.getValue())),
-                    new ConfigOrigin.InEnvironment(variable.getKey()))));
+                    "environment " + variable.getKey()))
+            .toList();
     return new ConfigLayer(entries, List.of());
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.config.ConfigEntry.RawValue;
 import io.sampo.runtime.settings.ConfigKey;
-import io.sampo.runtime.settings.ConfigSyntax;
+import io.sampo.runtime.settings.ConfigType.Shape;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.runtime.settings.OptionValues;
 import java.nio.file.Path;
@@ -58,19 +58,19 @@ final class MergedConfig {
         ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.enclosingFreeFormSection(path));
     var parent = ConfigKeyRegistry.find(path.substring(0, Math.max(0, path.lastIndexOf('.'))));
     if (key.isPresent()) {
-      var syntax = key.get().syntax();
-      if (!(syntax instanceof ConfigSyntax.Tree || syntax instanceof ConfigSyntax.Options)
+      var shape = key.get().type().shape();
+      if (!(shape == Shape.TREE || shape == Shape.OPTIONS)
           || !(entry.value() instanceof RawValue.Section)) {
         read(entry, key.get());
       }
-    } else if (parent.isPresent() && parent.get().syntax() instanceof ConfigSyntax.Options) {
+    } else if (parent.isPresent() && parent.get().type().shape() == Shape.OPTIONS) {
       readOption(entry, parent.get());
     } else if (ConfigKeyRegistry.isSection(path)) {
       switch (entry.value()) {
         case RawValue.Section _ -> sections.add(path);
         case RawValue.Null _ -> {}
         case RawValue.Scalar _, RawValue.Sequence _ ->
-            reject(entry.origin().describe() + ": " + path + " must be a section of keys");
+            reject(entry.origin() + ": " + path + " must be a section of keys");
       }
     } else if (!(entry.value() instanceof RawValue.Section)) {
       reportUnknown(entry, layer);
@@ -78,7 +78,7 @@ final class MergedConfig {
   }
 
   private void reportUnknown(ConfigEntry entry, ConfigLayer layer) {
-    var subject = entry.origin().describe() + ": unknown key " + entry.path();
+    var subject = entry.origin() + ": unknown key " + entry.path();
     var hint =
         ConfigKeyRegistry.nearest(entry.path()).map("; did you mean %s?"::formatted).orElse("");
     if (SecurityKeys.isLost(entry, layer)) {
@@ -96,16 +96,17 @@ final class MergedConfig {
       case RawValue.Scalar(var text) -> {
         formerTexts.remove(key.path());
         given.add(key.path());
-        key.syntax()
-            .read(key.secret() ? text.strip() : text)
+        key.type()
+            .parser()
+            .apply(key.secret() ? text.strip() : text)
             .ifPresentOrElse(
                 value -> values.put(key.path(), value),
-                () -> rejectValue(entry, key, key.syntax().rule()));
+                () -> rejectValue(entry, key, key.type().rule()));
       }
       case RawValue.Null unset when key.secret() && unset.isTextInQdrant() ->
           reject(
               "%s: %s is %s, which may mean no secret or that word; write null, or use quotes"
-                  .formatted(entry.origin().describe(), key, unset.spelling()));
+                  .formatted(entry.origin(), key, unset.spelling()));
       case RawValue.Null unset -> {
         formerTexts.remove(key.path());
         given.remove(key.path());
@@ -115,11 +116,11 @@ final class MergedConfig {
         values.put(key.path(), key.nullable() ? null : key.builtIn());
       }
       case RawValue.Sequence(var scalars)
-          when scalars.isPresent() && key.syntax() instanceof ConfigSyntax.TextList ->
+          when scalars.isPresent() && key.type().shape() == Shape.LIST ->
           values.put(key.path(), String.join(",", scalars.get()));
       case RawValue.Sequence _, RawValue.Section _ -> {
-        if (!(key.syntax() instanceof ConfigSyntax.Tree)) {
-          rejectValue(entry, key, key.syntax().rule());
+        if (key.type().shape() != Shape.TREE) {
+          rejectValue(entry, key, key.type().rule());
         }
         values.put(key.path(), "a section");
       }
@@ -173,7 +174,7 @@ final class MergedConfig {
           case RawValue.Section _ -> "a section";
           case RawValue.Null _ -> "empty";
         };
-    reject("%s: %s is %s, but %s".formatted(entry.origin().describe(), key.path(), value, rule));
+    reject("%s: %s is %s, but %s".formatted(entry.origin(), key.path(), value, rule));
   }
 
   /**

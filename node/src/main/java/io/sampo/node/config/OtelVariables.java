@@ -1,11 +1,12 @@
 package io.sampo.node.config;
 
+import static io.sampo.runtime.settings.ConfigType.oneOf;
+
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import io.sampo.runtime.settings.ConfigSyntax;
+import io.sampo.runtime.settings.ConfigType;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,10 +64,7 @@ final class OtelVariables {
   }
 
   Optional<Duration> timeout() {
-    return read(
-            exporterVariable("TIMEOUT"),
-            new ConfigSyntax.IntegerRange(1, Duration.ofHours(1).toMillis()))
-        .map(millis -> Duration.ofMillis((Long) millis));
+    return read(exporterVariable("TIMEOUT"), ConfigType.millis(1, Duration.ofHours(1).toMillis()));
   }
 
   boolean compresses() {
@@ -79,8 +77,7 @@ final class OtelVariables {
     var names =
         Stream.of("always_on", "always_off", "traceidratio")
             .flatMap(root -> Stream.of(root, PARENT_BASED + root));
-    return read("OTEL_TRACES_SAMPLER", oneOf(names.toArray(String[]::new)))
-        .map(name -> sampler((String) name));
+    return read("OTEL_TRACES_SAMPLER", oneOf(names.toArray(String[]::new))).map(this::sampler);
   }
 
   private Sampler sampler(String name) {
@@ -92,7 +89,7 @@ final class OtelVariables {
       case "always_off" -> Sampler.alwaysOff();
       default ->
           Sampler.traceIdRatioBased(
-              (Double) read("OTEL_TRACES_SAMPLER_ARG", new ConfigSyntax.Decimal(0, 1)).orElse(1.0));
+              read("OTEL_TRACES_SAMPLER_ARG", ConfigType.decimal(0, 1)).orElse(1.0));
     };
   }
 
@@ -114,11 +111,7 @@ final class OtelVariables {
     return value(own).isPresent() ? own : "OTEL_EXPORTER_OTLP_" + suffix;
   }
 
-  private static ConfigSyntax oneOf(String... words) {
-    return new ConfigSyntax.OneOf(new LinkedHashSet<>(List.of(words)));
-  }
-
-  private Optional<Object> read(String name, ConfigSyntax type) {
+  private <T> Optional<T> read(String name, ConfigType<T> type) {
     return read(name, type::read, type.rule());
   }
 

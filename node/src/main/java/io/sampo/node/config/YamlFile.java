@@ -70,7 +70,7 @@ final class YamlFile {
   private void value(String path, Node node) {
     switch (node) {
       case MappingNode mapping when mapping.isRecursive() ->
-          faults.add(origin(node).describe() + ": a section contains itself");
+          faults.add(origin(node) + ": a section contains itself");
       case MappingNode mapping -> {
         if (!path.isEmpty()) {
           add(path, new RawValue.Section(), node);
@@ -78,13 +78,13 @@ final class YamlFile {
         var seen = new HashSet<String>();
         for (var tuple : mapping.getValue()) {
           if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-            faults.add(origin(tuple.getKeyNode()).describe() + ": a key must be a word");
+            faults.add(origin(tuple.getKeyNode()) + ": a key must be a word");
             continue;
           }
           var word = key.getValue().toLowerCase(Locale.ROOT);
           var below = path.isEmpty() ? word : path + '.' + word;
           if (!seen.add(word)) {
-            faults.add(origin(key).describe() + ": " + below + " is written twice");
+            faults.add(origin(key) + ": " + below + " is written twice");
           }
           value(below, tuple.getValueNode());
         }
@@ -111,12 +111,12 @@ final class YamlFile {
     if (!path.isEmpty()) {
       entries.add(new ConfigEntry(path, value, origin(node)));
     } else if (!(value instanceof RawValue.Null)) {
-      faults.add(origin(node).describe() + ": the file must hold keys and values");
+      faults.add(origin(node) + ": the file must hold keys and values");
     }
   }
 
-  private ConfigOrigin origin(Node node) {
-    return new ConfigOrigin.InFile(name, node.getStartMark().map(YamlFile::line).orElse(1));
+  private String origin(Node node) {
+    return name + ":" + node.getStartMark().map(YamlFile::line).orElse(1);
   }
 
   private static int line(Mark mark) {

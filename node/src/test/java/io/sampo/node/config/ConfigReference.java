@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.runtime.settings.ConfigKey;
-import io.sampo.runtime.settings.ConfigSyntax;
+import io.sampo.runtime.settings.ConfigType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Renders the configuration reference from the key registry and the sample file's comments. */
 final class ConfigReference {
@@ -27,7 +26,7 @@ final class ConfigReference {
     effective.removeAll(ignored);
     var lines = Files.readAllLines(sample);
     for (var entry : YamlFile.read(sample, sample.toString()).entries()) {
-      int line = ((ConfigOrigin.InFile) entry.origin()).line() - 1;
+      int line = Integer.parseInt(entry.origin().replaceFirst(".*:", "")) - 1;
       if (entry.value() instanceof ConfigEntry.RawValue.Section) {
         // The parser locates a section at its first key, below that key's comment.
         int header = line - commentAbove(lines, line).size() - 1;
@@ -82,7 +81,7 @@ final class ConfigReference {
     return "| %s | %s | %s | %s |\n"
         .formatted(
             code(path.substring(path.lastIndexOf('.') + 1)),
-            values(key.syntax()),
+            values(key.type()),
             key.builtIn() == null ? "unset" : code(key.builtIn()),
             description);
   }
@@ -92,7 +91,7 @@ final class ConfigReference {
     var table = new StringBuilder(description).append("\n\n| Key | Values |\n|---|---|\n");
     for (var key : keysAt(path)) {
       var name = key.path().substring(path.length() + 1);
-      table.append("| %s | %s |\n".formatted(code(name), values(key.syntax())));
+      table.append("| %s | %s |\n".formatted(code(name), values(key.type())));
     }
     return table;
   }
@@ -109,21 +108,26 @@ final class ConfigReference {
     return List.copyOf(comment);
   }
 
-  private static String values(ConfigSyntax type) {
-    return switch (type) {
-      case ConfigSyntax.Flag() -> "boolean";
-      case ConfigSyntax.IntegerRange(var min, var max) ->
-          max == Long.MAX_VALUE ? min + " or more" : min + " to " + max;
-      case ConfigSyntax.Decimal(var min, var max) ->
-          max == Double.MAX_VALUE ? min + " or more" : min + " to " + max;
-      case ConfigSyntax.Text(), ConfigSyntax.MetricName() -> "string";
-      case ConfigSyntax.OneOf(var words) ->
-          words.stream().map(ConfigReference::code).collect(Collectors.joining(", "));
-      case ConfigSyntax.LogLevel() -> "`TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR`, `OFF`";
-      case ConfigSyntax.TextList() -> "list of strings";
-      case ConfigSyntax.Options() -> "section or JSON object";
-      case ConfigSyntax.Tree() -> "section";
+  private static String values(ConfigType<?> type) {
+    return switch (type.shape()) {
+      case WORD -> words(type.rule());
+      case TEXT -> "string";
+      case LIST -> "list of strings";
+      case OPTIONS -> "section or JSON object";
+      case TREE -> "section";
     };
+  }
+
+  /** Shortens the rule of a flag, a choice or a number. */
+  private static String words(String rule) {
+    var choice = "must be one of ";
+    if (rule.startsWith(choice)) {
+      return code(rule.substring(choice.length()).replace(", ", "`, `"));
+    }
+    return rule.replace("must be true or false", "boolean")
+        .replaceFirst("must be an integer of at least (.*)", "$1 or more")
+        .replaceFirst("must be (an integer|a number) from ", "")
+        .replace("to " + Double.MAX_VALUE, "or more");
   }
 
   private static String code(Object text) {

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * The declaration of a node setting, made by a {@link KeyGroup}.
  *
  * @param path the dotted name
- * @param builtIn the default as the syntax parses it, or {@code null} for none
+ * @param builtIn the default as the type parses it, or {@code null} for none
  * @param nullable whether {@code null} in a file unsets the key instead of restoring the default
  * @param secret whether errors must not show the value
- * @param convert turns what the syntax has parsed into the value that the code reads
+ * @param convert turns what the type has parsed into the value that the code reads
  */
 public record ConfigKey<T>(
     String path,
-    ConfigSyntax syntax,
+    ConfigType<?> type,
     @Nullable Object builtIn,
     boolean nullable,
     boolean secret,
@@ -23,7 +23,7 @@ public record ConfigKey<T>(
 
   /** Returns the same declaration under another name. */
   public ConfigKey<T> at(String other) {
-    return new ConfigKey<>(other, syntax, builtIn, nullable, secret, convert);
+    return new ConfigKey<>(other, type, builtIn, nullable, secret, convert);
   }
 
   /** Converts a parsed value, which is {@code null} if the key is unset. */
@@ -35,17 +35,7 @@ public record ConfigKey<T>(
   public boolean mayBeEmpty() {
     return nullable
         && !secret
-        && switch (syntax) {
-          case ConfigSyntax.Text _, ConfigSyntax.TextList _, ConfigSyntax.MetricName _ -> true;
-          case ConfigSyntax.Flag _,
-              ConfigSyntax.IntegerRange _,
-              ConfigSyntax.Decimal _,
-              ConfigSyntax.OneOf _,
-              ConfigSyntax.LogLevel _,
-              ConfigSyntax.Options _,
-              ConfigSyntax.Tree _ ->
-              false;
-        };
+        && (type.shape() == ConfigType.Shape.TEXT || type.shape() == ConfigType.Shape.LIST);
   }
 
   /** Returns the name, for use in messages. */

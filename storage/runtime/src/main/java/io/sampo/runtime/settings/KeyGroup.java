@@ -19,8 +19,7 @@ public final class KeyGroup {
   /** Declares a key that always has a value. */
   public <T> ConfigKey<T> declare(String path, ConfigType<T> type, Object builtIn) {
     Function<Optional<Object>, T> convert = parsed -> type.convert().apply(parsed.orElseThrow());
-    return add(
-        new ConfigKey<>(path, type.syntax(), parse(path, type, builtIn), false, false, convert));
+    return add(new ConfigKey<>(path, type, parse(path, type, builtIn), false, false, convert));
   }
 
   /** Declares a key without a default. An empty text counts as unset. */
@@ -32,13 +31,13 @@ public final class KeyGroup {
   public <T> ConfigKey<Optional<T>> optional(
       String path, ConfigType<T> type, @Nullable Object builtIn) {
     var parsed = builtIn == null ? null : parse(path, type, builtIn);
-    return add(new ConfigKey<>(path, type.syntax(), parsed, true, false, ifSet(type)));
+    return add(new ConfigKey<>(path, type, parsed, true, false, ifSet(type)));
   }
 
   /** Declares an optional text that no error shows. Blanks around it are dropped. */
   public ConfigKey<Optional<String>> secret(String path) {
     var type = ConfigType.TEXT;
-    return add(new ConfigKey<>(path, type.syntax(), null, true, true, ifSet(type)));
+    return add(new ConfigKey<>(path, type, null, true, true, ifSet(type)));
   }
 
   public <T> ConfigKey<T> add(ConfigKey<T> key) {
@@ -67,10 +66,9 @@ public final class KeyGroup {
   }
 
   private static Object parse(String path, ConfigType<?> type, Object builtIn) {
-    var syntax = type.syntax();
-    return syntax
-        .read(builtIn.toString())
+    return type.parser()
+        .apply(builtIn.toString())
         .orElseThrow(
-            () -> new IllegalArgumentException("the default of " + path + " " + syntax.rule()));
+            () -> new IllegalArgumentException("the default of " + path + " " + type.rule()));
   }
 }

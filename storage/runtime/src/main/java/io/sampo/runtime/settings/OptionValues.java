@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.sampo.runtime.JsonMappers;
 import java.util.Optional;
 
-/** Reads the values of a {@link ConfigSyntax.Options} key. */
+/** Reads the values of a {@link ConfigType#OPTIONS} key. */
 public final class OptionValues {
   private static final ObjectReader JSON =
       JsonMappers.PLAIN.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
