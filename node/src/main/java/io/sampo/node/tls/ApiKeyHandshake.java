@@ -1,21 +1,21 @@
 package io.sampo.node.tls;
 
+import static io.sampo.node.tls.ControlPortSslEngine.transfer;
+
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerApiKeys.Purpose;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import java.nio.ByteBuffer;
-import javax.net.ssl.SSLEngine;
 
 /**
- * An SSLEngine wrapper that authenticates a Pekko remoting connection with the API key before it
- * passes any bytes to the wrapped engine.
+ * Authenticates a Pekko remoting connection with the API key.
  *
  * <p>The client sends {@link #HELLO}, the server replies with a nonce, and the client sends proof
  * that it knows the key. A client that starts with anything else may not have the key yet, and is
  * accepted until the key is enforced. The server is not authenticated: it sends no messages, and
  * its address comes from an authenticated heartbeat.
  */
-public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
+final class ApiKeyHandshake implements Preamble {
   /** First byte of the API key handshake. No Pekko frame or TLS record starts with it. */
   private static final byte HELLO = 'S';
 
@@ -35,27 +35,14 @@ public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
   private Stage stage;
   private boolean trusted;
 
-  private ApiKeyHandshakeSslEngine(PeerAuthenticationPolicy auth, SSLEngine inner, Stage first) {
-    super(inner);
+  ApiKeyHandshake(PeerAuthenticationPolicy auth, boolean isClient) {
     this.auth = auth;
-    this.stage = first;
-    this.trusted = first == Stage.SEND_HELLO;
-  }
-
-  /** Adds the API key handshake to an outgoing connection, once all peers have the key. */
-  public static SSLEngine connecting(PeerAuthenticationPolicy auth, SSLEngine inner) {
-    return auth.clusterAuthenticates()
-        ? new ApiKeyHandshakeSslEngine(auth, inner, Stage.SEND_HELLO)
-        : inner;
-  }
-
-  /** Adds the API key handshake to an incoming connection. */
-  public static SSLEngine accepting(PeerAuthenticationPolicy auth, SSLEngine inner) {
-    return new ApiKeyHandshakeSslEngine(auth, inner, Stage.READ_HELLO);
+    stage = isClient ? Stage.SEND_HELLO : Stage.READ_HELLO;
+    trusted = isClient;
   }
 
   @Override
-  Step step() {
+  public Step step() {
     return switch (stage) {
       case SEND_HELLO, SEND_NONCE, SEND_PROOF -> Step.WRITE;
       case READ_HELLO, READ_NONCE, READ_PROOF -> Step.READ;
@@ -64,7 +51,7 @@ public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
   }
 
   @Override
-  void write(ByteBuffer to) {
+  public void write(ByteBuffer to) {
     switch (stage) {
       case SEND_HELLO -> {
         to.put(HELLO);
@@ -83,7 +70,7 @@ public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
   }
 
   @Override
-  void read(ByteBuffer from) {
+  public void read(ByteBuffer from) {
     switch (stage) {
       case READ_HELLO -> readHello(from);
       case READ_NONCE -> {
@@ -96,7 +83,7 @@ public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
   }
 
   @Override
-  boolean mayContinue() {
+  public boolean mayContinue() {
     if (!trusted && auth.isEnforced()) {
       auth.warn("Closed a connection to the control port that has not proved the API key");
       return false;
