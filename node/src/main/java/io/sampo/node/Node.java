@@ -19,8 +19,7 @@ import io.sampo.node.config.AuditKeys;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.jvm.DiskMaintenance;
-import io.sampo.node.jvm.HeapHeadroomSwitch;
-import io.sampo.node.jvm.PeriodicGcSwitch;
+import io.sampo.node.jvm.GcTuner;
 import io.sampo.node.logging.JsonAuditLog;
 import io.sampo.node.logging.Logging;
 import io.sampo.node.metrics.KamonMetricsRegistry;
@@ -171,9 +170,8 @@ final class Node {
               : Optional.empty(),
           keyless,
           snapshots);
-      PeriodicGcSwitch.start(node.system);
+      GcTuner.start(node.system);
       DiskMaintenance.start(node.system, DiskBudget.open(settings.storagePath()));
-      HeapHeadroomSwitch.start();
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop(null); // a peer that failed to start is never drained
