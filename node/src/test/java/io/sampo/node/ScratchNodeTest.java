@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
-import io.sampo.node.warmup.UpsertClient;
 import io.sampo.node.warmup.Warmup;
+import io.sampo.node.warmup.WarmupClient;
 import io.sampo.runtime.settings.NodeConfig;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -38,9 +38,9 @@ class ScratchNodeTest {
     try (var server = StartedNode.start(folder, Map.of())) {
       assertThat(rehearsal).doesNotExist();
       try (var scratch = new ScratchNode(storage).start().orElseThrow();
-          var client = new UpsertClient(scratch)) {
+          var client = WarmupClient.upserting(scratch)) {
         for (int i = 0; i < 4; i++) {
-          client.upsert(0.5);
+          client.send(0.5);
         }
 
         var path = "/collections/rehearsal";
@@ -83,8 +83,8 @@ class ScratchNodeTest {
     var node = Node.startScratch(loaded.settings());
     var servers = new Warmup.Servers(node.restPort(), node.grpcPort(), "", node::stop);
     try (servers;
-        var client = new UpsertClient(servers)) {
-      client.upsert(0.5);
+        var client = WarmupClient.upserting(servers)) {
+      client.send(0.5);
     }
     return loaded.settings().config();
   }

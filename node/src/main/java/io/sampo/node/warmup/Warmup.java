@@ -202,7 +202,7 @@ public final class Warmup implements AutoCloseable {
       return;
     }
     try (var servers = startServers.apply(access.points(target));
-        var client = new WarmupClient(servers, target, vectors)) {
+        var client = WarmupClient.searching(servers, target, vectors)) {
       while (isOpen()
           && progress.needs(target.indexed())
           && (target.indexed() || access.findTarget().filter(target::equals).isPresent())) {
@@ -226,7 +226,7 @@ public final class Warmup implements AutoCloseable {
     while (System.nanoTime() - end < 0
         && clients.searches() - countedClientSearches < busySearches()) {
       long start = System.nanoTime();
-      sent += client.search(grpcShare);
+      sent += client.send(grpcShare);
       if (warm.isDone() || progress.searches() + sent >= FIRST_SEARCHES) {
         // Leave half of the time to the JIT compiler. A long pause would not help, because the
         // compiler drops queued methods that are no longer called.
@@ -284,14 +284,14 @@ public final class Warmup implements AutoCloseable {
       return;
     }
     try (var servers = scratch.get();
-        var client = new UpsertClient(servers)) {
+        var client = WarmupClient.upserting(servers)) {
       countClientSearches(false);
       countClientUpdates();
       do {
         int sent = 0;
         double grpcShare = clients.grpcShare();
-        for (long end = System.nanoTime() + ROUND.toNanos(); System.nanoTime() - end < 0; sent++) {
-          client.upsert(grpcShare);
+        for (long end = System.nanoTime() + ROUND.toNanos(); System.nanoTime() - end < 0; ) {
+          sent += client.send(grpcShare);
         }
         var cost = WarmupCpuTimeMeter.now().minus(cpu);
         cpu = cpu.plus(cost);
