@@ -61,16 +61,17 @@ final class ClockFile {
 
   /** Saves the history now, after each step and periodically, until {@link #close}. */
   void follow(ClusterClock clock, Scheduler scheduler, Executor executor) {
-    scheduler.later(Duration.ZERO, executor, () -> check(clock, scheduler, executor));
+    Runnable check = () -> check(clock);
+    scheduler.later(Duration.ZERO, executor, check);
+    scheduler.repeat(READ_INTERVAL, executor, check);
   }
 
-  private synchronized void check(ClusterClock clock, Scheduler scheduler, Executor executor) {
+  private synchronized void check(ClusterClock clock) {
     if (!isClosed) {
       var history = clock.history();
       if (isDue(history.spans())) {
         save(history);
       }
-      scheduler.later(READ_INTERVAL, executor, () -> check(clock, scheduler, executor));
     }
   }
 
