@@ -6,25 +6,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Appends a commit group's requests to the WAL, after checking them against its current state. */
-final class GroupCommitAppender {
+record GroupCommitAppender(
+    JournalSettings settings, WalWriter log, WalIndexHolder indexes, HistoryHolds holds) {
   /**
    * Sentinel sequence number that deletes all of a replica's WAL events, including those that would
    * normally be retained for catch-up.
    */
   private static final long DELETE_ALL = Long.MAX_VALUE;
-
-  private final JournalSettings settings;
-  private final WalWriter log;
-  private final WalIndexHolder indexes;
-  private final HistoryHolds holds;
-
-  GroupCommitAppender(
-      JournalSettings settings, WalWriter log, WalIndexHolder indexes, HistoryHolds holds) {
-    this.holds = holds;
-    this.settings = settings;
-    this.log = log;
-    this.indexes = indexes;
-  }
 
   /** Appends the request's atomic writes, rejecting those that cannot be written. */
   void append(CommitRequest.Append request, CommitGroup group) throws IOException {
@@ -79,8 +67,7 @@ final class GroupCommitAppender {
   }
 
   /** Appends a deletion record, unless it would change nothing. */
-  void delete(CommitRequest.Delete request, CommitGroup group)
-      throws IOException, RejectedWriteException {
+  void delete(CommitRequest.Delete request, CommitGroup group) throws IOException {
     String pid = request.persistenceId();
     long highest = highest(pid, group);
     long upTo = Math.min(request.upTo(), highest);
@@ -101,8 +88,7 @@ final class GroupCommitAppender {
    * Closes a damaged segment if it is the active one, and logs each replica's watermarks after it.
    * The log then tells without its index who has lost events, and who has not.
    */
-  void retire(CommitRequest.Retire request, CommitGroup group)
-      throws IOException, RejectedWriteException {
+  void retire(CommitRequest.Retire request, CommitGroup group) throws IOException {
     if (request.segment() == log.activeSegment()) {
       log.roll();
     }
@@ -116,7 +102,7 @@ final class GroupCommitAppender {
   }
 
   private void appendDeletion(String pid, long upTo, long keptFrom, CommitGroup group)
-      throws IOException, RejectedWriteException {
+      throws IOException {
     var deletion = log.appendDeletion(pid, upTo, highest(pid, group), keptFrom);
     group.changes.add(deletion);
     group.deletions.put(pid, deletion);

@@ -236,12 +236,8 @@ final class LogCleaner {
     for (Map.Entry<String, PersistenceIdSequenceNumbers> entry : index.states().entrySet()) {
       var state = entry.getValue();
       if (state.deletionSegment == dropping) {
-        try {
-          changes.add(
-              log.appendDeletion(entry.getKey(), state.deletedTo, state.highest, state.keptFrom));
-        } catch (RejectedWriteException e) {
-          throw new IllegalStateException(e);
-        }
+        changes.add(
+            log.appendDeletion(entry.getKey(), state.deletedTo, state.highest, state.keptFrom));
       }
     }
   }
@@ -286,11 +282,7 @@ final class LogCleaner {
     if (!record.isEvent() || index.find(pid, sequenceNumber).filter(here::equals).isEmpty()) {
       return;
     }
-    try {
-      var there = log.appendCopy(record);
-      changes.add(new WalIndexUpdate.Move(pid, sequenceNumber, here, there));
-    } catch (RejectedWriteException e) {
-      throw new IllegalStateException(e);
-    }
+    var there = log.appendCopy(record);
+    changes.add(new WalIndexUpdate.Move(pid, sequenceNumber, here, there));
   }
 }

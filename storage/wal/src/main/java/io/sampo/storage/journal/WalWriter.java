@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,18 +92,26 @@ final class WalWriter implements AutoCloseable {
    * @throws IOException on a disk error
    */
   void append(List<? extends WalSerializableEvent> events, List<WalIndexUpdate> changes)
-      throws IOException, RejectedWriteException {
+      throws IOException {
     changes.addAll(appendEncoded(() -> encode(events)));
     lastEventSegment = segment;
   }
 
-  private List<WalIndexUpdate> encode(List<? extends WalSerializableEvent> events)
-      throws Exception {
+  private List<WalIndexUpdate> encode(List<? extends WalSerializableEvent> events) {
     var changes = new ArrayList<WalIndexUpdate>(events.size());
-    for (int i = 0; i < events.size(); i++) {
-      var event = events.get(i);
-      var location = RecordWriter.event(buffer, place(), event, i + 1 < events.size());
-      changes.add(new WalIndexUpdate.Put(event.persistenceId(), event.sequenceNumber(), location));
+    int start = buffer.position();
+    try {
+      for (int i = 0; i < events.size(); i++) {
+        var event = events.get(i);
+        var location = RecordWriter.event(buffer, place(), event, i + 1 < events.size());
+        changes.add(
+            new WalIndexUpdate.Put(event.persistenceId(), event.sequenceNumber(), location));
+      }
+    } catch (BufferOverflowException tooSmall) {
+      throw tooSmall;
+    } catch (Exception e) {
+      buffer.position(start);
+      throw new RejectedWriteException("the event cannot be serialized: " + e, e);
     }
     return changes;
   }
@@ -116,7 +124,7 @@ final class WalWriter implements AutoCloseable {
    * @param keptFrom the first sequence number that stays readable for replica catch-up
    */
   WalIndexUpdate.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
-      throws IOException, RejectedWriteException {
+      throws IOException {
     var location =
         appendEncoded(
             () -> RecordWriter.deletion(buffer, place(), persistenceId, upTo, highest, keptFrom));
@@ -124,23 +132,20 @@ final class WalWriter implements AutoCloseable {
   }
 
   /** Copies a record to the end of the WAL for compaction, and returns its new location. */
-  RecordLocation appendCopy(LogRecord original) throws IOException, RejectedWriteException {
+  RecordLocation appendCopy(LogRecord original) throws IOException {
     return appendEncoded(() -> RecordWriter.copy(buffer, place(), original));
   }
 
   /** Runs an encoder again until its records fit into the buffer. */
-  private <T> T appendEncoded(Callable<T> encoder) throws IOException, RejectedWriteException {
+  private <T> T appendEncoded(Supplier<T> encoder) throws IOException {
     rollWhenFull();
     while (true) {
       int start = buffer.position();
       try {
-        return encoder.call();
+        return encoder.get();
       } catch (BufferOverflowException tooSmall) {
         buffer.position(start);
         makeRoom();
-      } catch (Exception e) {
-        buffer.position(start);
-        throw new RejectedWriteException("the event cannot be serialized: " + e, e);
       }
     }
   }
@@ -150,7 +155,7 @@ final class WalWriter implements AutoCloseable {
   }
 
   /** Flushes the buffer, or grows it if it is already empty. */
-  private void makeRoom() throws IOException, RejectedWriteException {
+  private void makeRoom() throws IOException {
     if (buffer.position() > 0) {
       flush();
       return;
