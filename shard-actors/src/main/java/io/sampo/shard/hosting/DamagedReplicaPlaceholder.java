@@ -16,8 +16,10 @@ import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -36,9 +38,11 @@ record DamagedReplicaPlaceholder(ReplicaState state, String reason, boolean isBl
         ReplicaLog,
         ReplicaFiles,
         ReplicaStats,
-        ReplicaFreshness {
+        ReplicaFreshness,
+        LocalShardReader {
+  /** Returns the error with exactly Qdrant's text. The double space in it is intentional. */
   private RejectedException rejected(String operation) {
-    return RejectedException.internal(AlwaysFailingShardReader.text(operation, reason));
+    return RejectedException.internal("Failed to %s,  %s".formatted(operation, reason));
   }
 
   private <T> CompletionStage<T> rejectedLater(String operation) {
@@ -91,7 +95,38 @@ record DamagedReplicaPlaceholder(ReplicaState state, String reason, boolean isBl
 
   @Override
   public LocalShardReader data() {
-    return new AlwaysFailingShardReader(reason);
+    return this;
+  }
+
+  @Override
+  public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+    return rejectedLater(name(request));
+  }
+
+  @Override
+  public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
+    throw rejected(name(request));
+  }
+
+  private static String name(ShardReadRequest<?> request) {
+    return switch (request) {
+      case ShardReadRequest.Retrieve _ -> "retrieve";
+      case ShardReadRequest.Scroll _,
+          ShardReadRequest.OrderedScrollRead _,
+          ShardReadRequest.Sample _,
+          ShardReadRequest.MatchingIds _,
+          ShardReadRequest.ReadPointStates _ ->
+          "scroll";
+      case ShardReadRequest.Count _ -> "count";
+      case ShardReadRequest.ComputeDigest _ -> "Get Info";
+      case ShardReadRequest.Facet _ -> "facet";
+      case ShardReadRequest.Search _,
+          ShardReadRequest.ByExamples _,
+          ShardReadRequest.SearchText _,
+          ShardReadRequest.EvaluateFormula _,
+          ShardReadRequest.LoadContent _ ->
+          "search";
+    };
   }
 
   @Override
