@@ -100,7 +100,7 @@ public final class QueuedTraceExporter implements TraceExporter, AutoCloseable {
   private void enqueue(TraceStart start, Profile profile, int status) {
     int spans = profile.root().all().size();
     if (!room.tryAcquire(spans)) {
-      metrics.dropped(spans);
+      metrics.dropped.increment(spans);
       return;
     }
     queue.add(new Finished(start, profile, status, spans));
@@ -108,7 +108,7 @@ public final class QueuedTraceExporter implements TraceExporter, AutoCloseable {
       try {
         var _ = sender.schedule(this::drain, BATCH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException _) {
-        metrics.dropped(spans); // the node is stopping
+        metrics.dropped.increment(spans); // the node is stopping
       }
     }
   }
@@ -126,8 +126,8 @@ public final class QueuedTraceExporter implements TraceExporter, AutoCloseable {
       isFull = batch.size() >= BATCH_SPANS;
       if (!batch.isEmpty()) {
         int accepted = receiver.applyAsInt(batch);
-        metrics.exported(accepted);
-        metrics.dropped(batch.size() - accepted);
+        metrics.exported.increment(accepted);
+        metrics.dropped.increment(batch.size() - accepted);
       }
     }
   }

@@ -5,8 +5,8 @@ import kamon.metric.MetricBuilding;
 
 /** Counts the spans of a node that traces requests. */
 public final class TraceMetrics {
-  private final Counter exported;
-  private final Counter dropped;
+  final Counter exported;
+  final Counter dropped;
 
   public TraceMetrics(MetricBuilding kamon) {
     exported =
@@ -19,13 +19,5 @@ public final class TraceMetrics {
                 "sampo_spans_dropped_total",
                 "Spans lost because the OTLP receiver rejected them, failed or was too slow.")
             .withoutTags();
-  }
-
-  void exported(int spans) {
-    exported.increment(spans);
-  }
-
-  void dropped(int spans) {
-    dropped.increment(spans);
   }
 }

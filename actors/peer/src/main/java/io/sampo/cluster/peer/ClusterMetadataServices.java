@@ -248,7 +248,7 @@ final class ClusterMetadataServices implements MetadataServices {
     var host =
         control.belongsInControlCluster()
             ? control.controlPlane.singletonHost()
-            : heartbeats.reportedCoordinator();
+            : heartbeats.exchange.coordinator();
     return host.map(MemberId::peer);
   }
 
@@ -465,6 +465,7 @@ final class ClusterMetadataServices implements MetadataServices {
   @Override
   public CompletionStage<Void> handOver() {
     return heartbeats
+        .monitor
         .transferLeadership()
         .exceptionally(_ -> null) // an election then replaces this leader
         .thenCompose(_ -> stopControlPlane(ControlPlane::leave));
@@ -477,7 +478,7 @@ final class ClusterMetadataServices implements MetadataServices {
     return maySayFarewell()
         .thenAccept(may -> {
           if (may) {
-            heartbeats.sayFarewell();
+            heartbeats.exchange.sayFarewell(group.view());
           }
         })
         .thenCompose(_ -> stopControlPlane(ControlPlane::close))

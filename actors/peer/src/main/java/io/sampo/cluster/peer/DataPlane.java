@@ -291,7 +291,7 @@ final class DataPlane {
             services.peers(),
             registry,
             client,
-            settings.metrics()::foundDifference,
+            settings.metrics().differences::increment,
             settings.scheduler(),
             executors.gathers()));
   }
@@ -332,7 +332,7 @@ final class DataPlane {
             registry,
             services.peers(),
             this::now,
-            settings.metrics()::deletedExpired,
+            settings.metrics().expiredPoints::increment,
             settings.scheduler(),
             executors.chores()));
   }

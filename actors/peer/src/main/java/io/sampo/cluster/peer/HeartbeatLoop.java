@@ -7,7 +7,6 @@ import io.sampo.cluster.control.formation.HeartbeatSender;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.start.MoveAnnouncer;
 import io.sampo.cluster.data.routing.replica.CatalogGate;
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.RejectedException;
@@ -30,8 +29,8 @@ final class HeartbeatLoop implements AutoCloseable {
   private final OtherPeers others;
   private final ControlPlane<?> controlPlane;
   private final MoveAnnouncer move;
-  private final HeartbeatExchange exchange;
-  private final HealthMonitor monitor;
+  final HeartbeatExchange exchange;
+  final HealthMonitor monitor;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private final HeartbeatSender sender;
 
@@ -116,21 +115,6 @@ final class HeartbeatLoop implements AutoCloseable {
   private CompletionStage<?> awaitResumption() {
     return new CatalogGate(others.view, settings.scheduler())
         .pass(() -> caughtUp.thenRunAsync(() -> {}, parts.executors().gathers()));
-  }
-
-  /** Returns the coordinator's host as the voters' heartbeats report it. */
-  Optional<MemberId> reportedCoordinator() {
-    return exchange.coordinator();
-  }
-
-  /** See {@link HealthMonitor#transferLeadership}. */
-  CompletionStage<Void> transferLeadership() {
-    return monitor.transferLeadership();
-  }
-
-  /** See {@link HeartbeatExchange#sayFarewell}. */
-  void sayFarewell() {
-    exchange.sayFarewell(parts.group().view());
   }
 
   @Override

@@ -89,7 +89,7 @@ record PeerRequestHandlers(
                 (peer, id, deadline) ->
                     others.view(peer, id).read(new ShardReadRequest.ComputeDigest(), deadline),
                 new ReplicaDivergenceReporter(
-                    parts.self(), issues, settings.metrics()::foundDifference),
+                    parts.self(), issues, settings.metrics().differences::increment),
                 settings.scheduler(),
                 gathers))
         .start();
