@@ -21,15 +21,9 @@ record SummaryStore(LocalReplicaManager.Setup setup) {
 
   /** Never fails, since a replica without a summary only opens at the next start. */
   void write(LocalReplicaAssignment replica, ReplicaSummary summary) {
-    write(replica, new ReplicaSummary.Stored(summary, setup.registry().incarnation(replica.id())));
-  }
-
-  private void write(LocalReplicaAssignment replica, ReplicaSummary.Stored stored) {
+    var bytes = summary.encode(replica.id(), setup.registry().incarnation(replica.id()));
     try {
-      setup
-          .engines()
-          .writeSummary(
-              replica.folder(), stored.summary().encode(replica.id(), stored.incarnation()));
+      setup.engines().writeSummary(replica.folder(), bytes);
     } catch (StorageException e) {
       LOG.debug("Cannot store the summary of {}: {}", replica.folder(), e.failure().describe());
     }
@@ -47,8 +41,6 @@ record SummaryStore(LocalReplicaManager.Setup setup) {
           .filter(stored ->
               stored.summary().lastOperation()
                   == setup.settings().history().lastLogged(id.persistenceId()))
-          .flatMap(stored ->
-              stored.summary().hasSchema() ? Optional.of(stored) : upgrade(replica, stored))
           .filter(_ -> tryClaim(replica))
           .ifPresent(stored -> found.put(id, stored));
     }
@@ -63,40 +55,5 @@ record SummaryStore(LocalReplicaManager.Setup setup) {
     } catch (StorageException | RejectedException _) {
       return false;
     }
-  }
-
-  /** Completes and stores a summary of 0.3.0, without opening its replica. */
-  private Optional<ReplicaSummary.Stored> upgrade(
-      LocalReplicaAssignment replica, ReplicaSummary.Stored old) {
-    long settings =
-        mayLackSettings(old.summary(), replica.config())
-            ? SettingsHash.UNKNOWN
-            : SettingsHash.of(replica.config());
-    var upgraded =
-        setup
-            .engines()
-            .readSchema(replica.folder())
-            .map(schema ->
-                new ReplicaSummary.Stored(old.summary().with(schema, settings), old.incarnation()));
-    upgraded.ifPresent(stored -> write(replica, stored));
-    return upgraded;
-  }
-
-  /**
-   * Returns true if a change of settings that the replica may have missed would give it work: it
-   * has or needs a graph, or points should expire and it knows of none that does.
-   */
-  private static boolean mayLackSettings(ReplicaSummary summary, CollectionConfig config) {
-    var info = summary.info();
-    long threshold = new VectorIndexPolicy(config).indexingBytes();
-    boolean hasGraph =
-        summary.stats().segments().stream()
-            .flatMap(segment -> segment.vectors().values().stream())
-            .anyMatch(vectors -> vectors.graph() != null);
-    return hasGraph
-        || (threshold > 0 && info.vectorBytes() >= threshold)
-        || (config.settings().expiry().isPresent()
-            && info.points() > 0
-            && summary.earliestDatetimeMicros() == Long.MAX_VALUE);
   }
 }

@@ -35,11 +35,6 @@ public interface EngineFactory {
     return Optional.empty();
   }
 
-  /** Reads the schema of a closed shard. Returns empty if it cannot. */
-  default Optional<ShardSchema> readSchema(Path folder) {
-    return Optional.empty();
-  }
-
   /**
    * Does what {@link ShardEngine#freeze} does, without opening the shard. Returns empty if it
    * cannot.

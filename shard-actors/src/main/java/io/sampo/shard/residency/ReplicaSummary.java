@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * @param lastOperation the sequence number of the last WAL event; a later one outdates the summary
  * @param earliestDatetimeMicros a lower bound of the datetimes by which the points expire
  * @param details the encoded info and statistics, which take a fraction of the heap in this form
- * @param encodedSchema the vectors and payload indexes; empty in a summary of 0.3.0
+ * @param encodedSchema the vectors and payload indexes
  * @param settings the {@link SettingsHash} of the configuration that the replica last had
  * @param tombstones none in a summary of 0.5.0 or earlier
  */
@@ -51,7 +51,6 @@ public record ReplicaSummary(
 
   private static final byte FORMAT = 3;
   private static final byte FORMAT_WITHOUT_TOMBSTONES = 2;
-  private static final byte FORMAT_WITHOUT_SCHEMA = 1;
 
   static ReplicaSummary of(
       ReplicaFsmState state,
@@ -66,34 +65,14 @@ public record ReplicaSummary(
         earliestDatetimeMicros,
         info.summary(),
         ShardStatsCodec.write(info, stats.segments()),
-        encode(schema),
+        OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0),
         settings,
         stats.tombstones());
-  }
-
-  private static byte[] encode(ShardSchema schema) {
-    return OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0);
-  }
-
-  public boolean hasSchema() {
-    return encodedSchema.length > 0;
   }
 
   public ShardSchema schema() {
     var logged = OperationCodec.read(ByteBuffer.wrap(encodedSchema));
     return ((UpdateOperation.SetSchema) logged.operation()).schema();
-  }
-
-  public ReplicaSummary with(ShardSchema schema, long otherSettings) {
-    return new ReplicaSummary(
-        lastOperation,
-        position,
-        earliestDatetimeMicros,
-        size,
-        details,
-        encode(schema),
-        otherSettings,
-        tombstones);
   }
 
   public ShardInfo info() {
@@ -164,7 +143,7 @@ public record ReplicaSummary(
       return Optional.empty();
     }
     byte format = in.int8();
-    if (format < FORMAT_WITHOUT_SCHEMA || format > FORMAT || !in.uuid().equals(id.collection())) {
+    if (format < FORMAT_WITHOUT_TOMBSTONES || format > FORMAT || !in.uuid().equals(id.collection())) {
       return Optional.empty();
     }
     long incarnation = in.int64();
@@ -178,8 +157,8 @@ public record ReplicaSummary(
         format > FORMAT_WITHOUT_TOMBSTONES
             ? new Tombstones(in.int64(), in.int64())
             : Tombstones.NONE;
-    long settings = format > FORMAT_WITHOUT_SCHEMA ? in.int64() : SettingsHash.UNKNOWN;
-    var schema = format > FORMAT_WITHOUT_SCHEMA ? in.block() : new byte[0];
+    long settings = in.int64();
+    var schema = in.block();
     var details = in.rest();
     return Optional.of(
         new Stored(

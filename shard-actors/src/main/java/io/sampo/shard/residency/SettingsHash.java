@@ -12,13 +12,10 @@ import java.util.UUID;
  * release that changes it opens every replica once.
  */
 public final class SettingsHash {
-  /** Stands for settings that are not known, and equals no hash. */
-  public static final long UNKNOWN = 0;
-
   private record Hashed(List<Object> settings, long hash) {}
 
   /** The replicas of a collection come one after another, and many collections are alike. */
-  private static volatile Hashed last = new Hashed(List.of(), UNKNOWN);
+  private static volatile Hashed last = new Hashed(List.of(), 0);
 
   private SettingsHash() {}
 

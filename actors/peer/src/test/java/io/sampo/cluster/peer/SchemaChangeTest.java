@@ -167,7 +167,7 @@ class SchemaChangeTest {
   }
 
   @Test
-  void firstStartRepairsOnlyTheShardsThatRelease03LeftDifferent() throws IOException {
+  void firstStartRepairsAShardThatRelease03LeftDifferent() throws IOException {
     var peer = peers.start(EAGER);
     peer.create(2, 1, null);
     upsert(peer, 0, 20);
@@ -194,27 +194,19 @@ class SchemaChangeTest {
     var upgraded = peers.restart(peer);
 
     Polling.await(() ->
-        replicas(upgraded).counts().open() > 0
+        replicas(upgraded).counts().open() == 2
             && get(upgraded.node().collections().info("c")).status()
                 == CollectionInfo.Status.GREEN);
-    assertThat(replicas(upgraded).counts().open()).isOne();
+    assertThat(storedPoints(upgraded)).hasSize(20);
     peers.stopLast();
-    assertThat(new ClosedShard(LocalDisk.INSTANCE, peers.shardFolder(0)).readSchema().vectors())
+    assertThat(ManifestCodec.decode(file, Files.readAllBytes(file)).schema().shapes())
         .containsOnlyKeys("");
   }
 
-  /** Removes the tombstones, the settings and the schema, which 0.3.0 does not store. */
+  /** Gives a summary the format number of 0.3.0, whose summaries have no schema. */
   private void downgradeSummary(int shard) throws IOException {
     var file = peers.shardFolder(shard).resolve("summary");
-    var schema = new ClosedShard(LocalDisk.INSTANCE, peers.shardFolder(shard)).readSchema();
-    var encoded =
-        new String(
-            OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0),
-            StandardCharsets.ISO_8859_1);
-    var text = new StringBuilder(Files.readString(file, StandardCharsets.ISO_8859_1));
-    int at = text.indexOf(encoded);
-    text.delete(at - 3 * Long.BYTES - Integer.BYTES, at + encoded.length());
-    var bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
+    var bytes = Files.readAllBytes(file);
     bytes[Integer.BYTES] = 1;
     var crc = new CRC32C();
     crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);

@@ -35,13 +35,6 @@ public record ClosedShard(Disk disk, Path folder) {
     }
   }
 
-  public ShardSchema readSchema() {
-    var manifest = readManifest();
-    var vectors = manifest.schema();
-    return new ShardSchema(
-        vectors.shapes(), vectors.versions(), PayloadIndexBuilder.schemas(manifest.indexes()));
-  }
-
   /** Deletes the summary. Call it before the shard's files change. */
   public void deleteSummary() {
     var file = folder.resolve(SUMMARY);

@@ -64,15 +64,6 @@ public record LocalShardEngineFactory(
   }
 
   @Override
-  public Optional<ShardSchema> readSchema(Path folder) {
-    try {
-      return Optional.of(closed(folder).readSchema());
-    } catch (StorageException _) {
-      return Optional.empty(); // the open shard reports the cause
-    }
-  }
-
-  @Override
   public Optional<Path> freeze(Path folder, Path into) {
     try {
       return Optional.of(closed(folder).freeze(into, settings.ids()));
