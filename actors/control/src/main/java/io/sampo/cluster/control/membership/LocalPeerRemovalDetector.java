@@ -47,7 +47,7 @@ public final class LocalPeerRemovalDetector {
       Runnable onRemoval) {
     var watch = new LocalPeerRemovalDetector(group, metadata, status, scheduler, onRemoval);
     watch.leaderSeenNanos = scheduler.nanoTime();
-    watch.later();
+    scheduler.repeat(PERIOD, watch::executeUntilStopped, watch::check);
   }
 
   private LocalPeerRemovalDetector(
@@ -63,15 +63,15 @@ public final class LocalPeerRemovalDetector {
     this.onRemoval = onRemoval;
   }
 
-  private void later() {
-    scheduler.later(PERIOD, this::check);
+  /** Ends the repetition by dropping its next task. */
+  private void executeUntilStopped(Runnable task) {
+    if (!removed.get() && !(group.view().condition() instanceof Condition.Stopped)) {
+      scheduler.execute(task);
+    }
   }
 
   private void check() {
     var view = group.view();
-    if (removed.get() || view.condition() instanceof Condition.Stopped) {
-      return;
-    }
     long now = scheduler.nanoTime();
     var peers = metadata.state().peers();
     if (peers.isLeaving(view.self().peer()) || peers.wasRemoved(view.self())) {
@@ -81,7 +81,6 @@ public final class LocalPeerRemovalDetector {
     } else if (now - leaderSeenNanos > LEADERLESS_TIMEOUT.toNanos()) {
       askOthers(view.self());
     }
-    later();
   }
 
   private void askOthers(MemberId self) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.job.ManualScheduler;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,6 +53,29 @@ class LocalPeerRemovalDetectorTest {
       }
       assertThat(stopped).isDone();
     }
+  }
+
+  @Test
+  void checksGoOnAfterOneHasFailed() {
+    var view = FakeGroup.leading(STAYS);
+    var checks = new AtomicInteger();
+    var group =
+        new FakeGroup(view)
+            .see(() -> {
+              if (checks.incrementAndGet() == 1) {
+                throw new IllegalStateException("as the test says");
+              }
+              return view;
+            });
+    var scheduler = new ManualScheduler();
+    var metadata = new ClusterStateHolder(ClusterState.EMPTY, scheduler);
+    try (var peer = new StatusTestPeer(STAYS, view)) {
+      LocalPeerRemovalDetector.start(group, metadata, peer.status(), scheduler, () -> {});
+
+      scheduler.run(2);
+    }
+
+    assertThat(checks).hasValue(2);
   }
 
   private static void roundTrip(StatusTestPeer from) {
