@@ -104,7 +104,7 @@ final class SimMemberProcess {
                 thread,
                 new Random(cluster.random().nextLong()),
                 thread::nanoTime,
-                RaftListener.NONE));
+                TestInstruments.UNREAD));
     group.listen(view -> cluster.onView(peer, view));
     log =
         new RaftProposalClient(
@@ -112,7 +112,7 @@ final class SimMemberProcess {
             (leader, operation, limit) ->
                 cluster.call(process, self, leader, limit, there -> there.group.propose(operation)),
             process,
-            RaftListener.NONE);
+            TestInstruments.UNREAD);
     commands =
         new MetadataCommandClient(
             group,

@@ -78,7 +78,7 @@ public final class MicroRaftGroup implements RaftGroup {
     this.guards = new MicroRaftWorkarounds(guards);
     this.codec = new RaftCodec(start.cluster(), start.self());
     this.published =
-        new RaftStatusPublisher(before(start, thread.nanoTime()), environment.listener());
+        new RaftStatusPublisher(before(start, thread.nanoTime()), environment.metrics());
   }
 
   private static RaftMemberStatus before(RaftStartMode start, long nowNanos) {

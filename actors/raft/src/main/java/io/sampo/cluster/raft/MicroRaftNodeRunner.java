@@ -96,7 +96,7 @@ final class MicroRaftNodeRunner {
     this.guards = guards;
     RaftStoreInitializer.prepare(disk, start);
     var store =
-        new MicroRaftStore(disk, guards, environment.listener(), thread::nanoTime, this::fail);
+        new MicroRaftStore(disk, guards, environment.metrics(), thread::nanoTime, this::fail);
     var restored = store.load();
     var timing = settings.timing();
     var snapshot = restored.getSnapshotEntry();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class MicroRaftStore implements RaftStore {
   private final KeyValueStore store;
   private final MicroRaftWorkarounds guards;
-  private final RaftListener listener;
+  private final RaftMetrics metrics;
   private final LongSupplier nanoTime;
   private final Consumer<RuntimeException> failed;
 
@@ -77,12 +77,12 @@ final class MicroRaftStore implements RaftStore {
   MicroRaftStore(
       KeyValueStore store,
       MicroRaftWorkarounds guards,
-      RaftListener listener,
+      RaftMetrics metrics,
       LongSupplier nanoTime,
       Consumer<RuntimeException> failed) {
     this.store = store;
     this.guards = guards;
-    this.listener = listener;
+    this.metrics = metrics;
     this.nanoTime = nanoTime;
     this.failed = failed;
   }
@@ -325,7 +325,7 @@ final class MicroRaftStore implements RaftStore {
       failed.accept(e);
       throw new IOException(e);
     }
-    listener.appended(nanoTime.getAsLong() - beginNanos);
+    metrics.appended(nanoTime.getAsLong() - beginNanos);
   }
 
   private void check() throws IOException {

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param thread the Raft thread; stopped with the group
  * @param random the source of election timeout jitter
  * @param tenureIds returns ids that no other run repeats, even from a copy of the store
- * @param listener receives events on the Raft thread
+ * @param metrics records events on the Raft thread
  */
 public record RaftGroupDependencies(
     Supplier<KeyValueStore> disk,
@@ -24,4 +24,4 @@ public record RaftGroupDependencies(
     RaftThread thread,
     Random random,
     LongSupplier tenureIds,
-    RaftListener listener) {}
+    RaftMetrics metrics) {}

@@ -5,7 +5,7 @@ import kamon.metric.MetricBuilding;
 import kamon.metric.Timer;
 
 /** Records Raft events as Kamon metrics, without locks or allocation. */
-public final class RaftMetrics implements RaftListener {
+public final class RaftMetrics {
   private final Timer append;
   private final Timer commit;
   private final Counter elections;
@@ -34,23 +34,26 @@ public final class RaftMetrics implements RaftListener {
             .withoutTags();
   }
 
-  @Override
-  public void appended(long nanos) {
+  /** Records the latency of a durable write to the Raft store. */
+  void appended(long nanos) {
     append.record(nanos);
   }
 
-  @Override
+  /**
+   * Records the time from proposing an operation on this peer to receiving its committed result,
+   * including forwarding and retries.
+   */
   public void committed(long nanos) {
     commit.record(nanos);
   }
 
-  @Override
-  public void electionStarted() {
+  /** Called when this peer starts an election, or becomes leader as the only voter. */
+  void electionStarted() {
     elections.increment();
   }
 
-  @Override
-  public void leaderElected() {
+  /** Called once per term, when this peer learns the leader. */
+  void leaderElected() {
     leaderChanges.increment();
   }
 }

@@ -10,16 +10,16 @@ import org.slf4j.LoggerFactory;
 final class RaftStatusPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(RaftStatusPublisher.class);
 
-  private final RaftListener events;
+  private final RaftMetrics metrics;
   private final List<Consumer<RaftMemberStatus>> listeners = new CopyOnWriteArrayList<>();
   private volatile RaftMemberStatus view;
 
   /** The latest term for which this member has seen a leader. */
   private int lastTermWithLeader;
 
-  RaftStatusPublisher(RaftMemberStatus first, RaftListener events) {
+  RaftStatusPublisher(RaftMemberStatus first, RaftMetrics metrics) {
     this.view = first;
-    this.events = events;
+    this.metrics = metrics;
   }
 
   RaftMemberStatus view() {
@@ -70,14 +70,14 @@ final class RaftStatusPublisher {
     if (next.term() > before.term()
         && (next.role() == RaftMemberStatus.Role.CANDIDATE
             || next.role() == RaftMemberStatus.Role.LEADER)) {
-      events.electionStarted();
+      metrics.electionStarted();
     }
   }
 
   private void countLeader(RaftMemberStatus next) {
     if (next.leader().isPresent() && next.term() != lastTermWithLeader) {
       lastTermWithLeader = next.term();
-      events.leaderElected();
+      metrics.leaderElected();
     }
   }
 

@@ -371,7 +371,7 @@ class MicroRaftGroupTest {
                 RaftThread.named("raft"),
                 new Random(1),
                 () -> 1,
-                RaftListener.NONE));
+                TestInstruments.UNREAD));
     groups.put(member(1), group);
     await(group, RaftMemberStatus::leads);
 

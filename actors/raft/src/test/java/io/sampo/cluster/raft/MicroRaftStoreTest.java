@@ -36,7 +36,7 @@ class MicroRaftStoreTest {
         new MicroRaftStore(
             opened,
             new MicroRaftWorkarounds(MicroRaftWorkaroundFlag.ALL),
-            RaftListener.NONE,
+            TestInstruments.UNREAD,
             System::nanoTime,
             failures::add);
     store = fresh;

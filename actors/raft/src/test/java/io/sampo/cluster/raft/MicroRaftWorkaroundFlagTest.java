@@ -131,7 +131,7 @@ class MicroRaftWorkaroundFlagTest {
                 thread,
                 new Random(1),
                 () -> 1,
-                RaftListener.NONE),
+                TestInstruments.UNREAD),
             without(off));
     group = started;
     pass(1);

@@ -128,7 +128,7 @@ final class SimMember {
                 own,
                 new Random(random.nextLong()),
                 own::nanoTime,
-                RaftListener.NONE),
+                TestInstruments.UNREAD),
             guards);
     running.listen(view -> {
       trace.add("view", id, view.role(), view.term(), view.commit());

@@ -12,6 +12,9 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** A Kamon metric registry from which tests can read recorded values. */
 public final class TestInstruments implements MetricBuilding {
+  /** Metrics for the tests that do not read them. */
+  public static final RaftMetrics UNREAD = new RaftMetrics(new TestInstruments());
+
   private final MetricRegistry registry =
       new MetricRegistry(ConfigFactory.load(), new Clock.Anchored());
 

@@ -7,7 +7,7 @@ import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.raft.RaftListener;
+import io.sampo.cluster.raft.RaftMetrics;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import java.time.Duration;
@@ -17,10 +17,10 @@ import java.util.concurrent.CompletionStage;
 /**
  * Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe.
  *
- * @param listener receives commit latencies, on any thread
+ * @param metrics records commit latencies, on any thread
  */
 public record RaftProposalClient(
-    RaftGroup group, RaftLeaderClient link, Scheduler scheduler, RaftListener listener) {
+    RaftGroup group, RaftLeaderClient link, Scheduler scheduler, RaftMetrics metrics) {
   /** The pause between proposal attempts; short, because it adds to every failover. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -73,7 +73,7 @@ public record RaftProposalClient(
     }
     attempt.whenComplete((applied, failure) -> {
       if (failure == null) {
-        listener.committed(scheduler.nanoTime() - proposal.beginNanos());
+        metrics.committed(scheduler.nanoTime() - proposal.beginNanos());
         proposal.result().complete(new Logged(applied.index(), (RaftApplyResult) applied.answer()));
       } else if (isFinal(failure)
           || scheduler.nanoTime() + PAUSE.toNanos() > proposal.deadlineNanos()) {

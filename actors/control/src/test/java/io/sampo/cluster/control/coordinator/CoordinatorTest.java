@@ -34,11 +34,11 @@ import io.sampo.cluster.raft.MicroRaftGroup;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftGroup.Applied;
 import io.sampo.cluster.raft.RaftGroupDependencies;
-import io.sampo.cluster.raft.RaftListener;
 import io.sampo.cluster.raft.RaftSettings;
 import io.sampo.cluster.raft.RaftStartMode;
 import io.sampo.cluster.raft.RaftThread;
 import io.sampo.cluster.raft.RaftTransport;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -108,7 +108,7 @@ class CoordinatorTest {
             RaftThread.named("raft"),
             new Random(1),
             () -> 1,
-            RaftListener.NONE));
+            TestInstruments.UNREAD));
   }
 
   @AfterEach
@@ -156,7 +156,7 @@ class CoordinatorTest {
                 group,
                 (_, _, _) -> failure(Kind.UNKNOWN),
                 SystemScheduler.INSTANCE,
-                RaftListener.NONE),
+                TestInstruments.UNREAD),
             metadata,
             new UUID(5, kit == first ? 1 : 2));
     return kit.spawn(

@@ -14,7 +14,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.RaftGroup.Applied;
-import io.sampo.cluster.raft.RaftListener;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.runtime.SystemScheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,10 @@ class RaftJournalExtensionTest {
     });
     access.connect(
         new RaftProposalClient(
-            group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE),
+            group,
+            (_, _, _) -> failure(Kind.UNKNOWN),
+            SystemScheduler.INSTANCE,
+            TestInstruments.UNREAD),
         new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE),
         SELF);
   }
