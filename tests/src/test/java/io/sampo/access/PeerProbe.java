@@ -6,7 +6,6 @@ import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
 import io.sampo.node.network.TlsFiles;
 import io.sampo.node.tls.TlsEngineFactory;
@@ -81,10 +80,7 @@ final class PeerProbe {
     var call = MembershipMessages.STATUS;
     var request = call.request().write(new MembershipMessages.StatusRequest(1, 0, false));
     try {
-      network
-          .ask(target, call.service(), request, LIMIT, PeerProtocolVersions.MIN_SUPPORTED)
-          .toCompletableFuture()
-          .join();
+      network.ask(target, call.service(), request, LIMIT).toCompletableFuture().join();
       return true;
     } catch (CompletionException e) {
       System.out.println(e.getCause());

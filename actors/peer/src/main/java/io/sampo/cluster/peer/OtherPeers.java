@@ -4,7 +4,6 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
@@ -39,7 +38,7 @@ final class OtherPeers implements HeartbeatExchange.Peers {
     var settings = parts.settings();
     network = parts.network();
     versions = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
-    network.follow(new RegisteredAddresses(metadata));
+    network.follow(metadata.addresses());
     view =
         new HeartbeatMembershipView(
             self,

@@ -1,6 +1,5 @@
 package io.sampo.cluster.wire;
 
-import io.sampo.cluster.wire.ConnectionHandler.Target;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -14,30 +13,30 @@ import org.jspecify.annotations.Nullable;
  * responds late.
  */
 final class AddressConnections implements AutoCloseable {
-  private final Function<Target, OutboundPeerConnection> factory;
-  private final Map<Target, Shared> connections = new ConcurrentHashMap<>();
+  private final Function<PeerAddress, OutboundPeerConnection> factory;
+  private final Map<PeerAddress, Shared> connections = new ConcurrentHashMap<>();
 
   private record Shared(OutboundPeerConnection connection, int requests) {}
 
-  AddressConnections(Function<Target, OutboundPeerConnection> factory) {
+  AddressConnections(Function<PeerAddress, OutboundPeerConnection> factory) {
     this.factory = factory;
   }
 
   /** Returns the connection for one request, which must {@link #release} it. */
-  OutboundPeerConnection acquire(Target target) {
+  OutboundPeerConnection acquire(PeerAddress address) {
     return connections
         .compute(
-            target,
+            address,
             (_, shared) ->
                 shared == null
-                    ? new Shared(factory.apply(target), 1)
+                    ? new Shared(factory.apply(address), 1)
                     : new Shared(shared.connection(), shared.requests() + 1))
         .connection();
   }
 
   /** Closes the connection, unless another request uses it. */
-  void release(Target target, OutboundPeerConnection connection) {
-    if (connections.computeIfPresent(target, (_, shared) -> withoutOneRequest(shared)) == null) {
+  void release(PeerAddress address, OutboundPeerConnection connection) {
+    if (connections.computeIfPresent(address, (_, shared) -> withoutOneRequest(shared)) == null) {
       connection.close();
     }
   }

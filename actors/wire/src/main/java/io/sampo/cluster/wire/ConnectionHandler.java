@@ -60,9 +60,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
    * Whom an outgoing connection is meant to reach.
    *
    * @param member {@link Hello#NOBODY} for any process at the address
-   * @param minProtocol the connection is refused if the other end has an earlier version
    */
-  record Target(long member, PeerAddress address, int minProtocol) {}
+  record Target(long member, PeerAddress address, Observer observer) {}
 
   /** Is told whether an open outgoing connection still gets through. */
   interface Observer {
@@ -95,7 +94,6 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   private @Nullable Standing standing;
 
   private volatile @Nullable ConnectError error;
-  private volatile @Nullable Observer observer;
   private boolean isDoubted;
   private boolean wasActive;
 
@@ -145,10 +143,6 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     return error;
   }
 
-  void setObserver(Observer observer) {
-    this.observer = observer;
-  }
-
   /** Keeps the first error of an attempt to connect, because later ones only follow from it. */
   private void explain(Function<PeerAddress, ConnectError> explanation) {
     var known = error;
@@ -161,21 +155,19 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   }
 
   private void doubt(boolean isSilent) {
-    var told = observer;
-    if (told != null && wasOpened()) {
+    if (target != null && wasOpened()) {
       isDoubted = true;
-      told.onDoubt(isSilent);
+      target.observer().onDoubt(isSilent);
     }
   }
 
   /** A keep-alive request shows that frames do not arrive, and any other frame that they do. */
   private void observe(Frame frame) {
-    var told = observer;
     if (frame.kind() == Frame.Kind.PROBE) {
       doubt(false);
-    } else if (isDoubted && told != null) {
+    } else if (isDoubted && target != null) {
       isDoubted = false;
-      told.onResponse();
+      target.observer().onResponse();
     }
   }
 
@@ -302,15 +294,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
       closeSoon();
     } else if (target != null && !introduced && handshake.isPassed()) {
       introduced = true;
-      introduce(target);
-    }
-  }
-
-  private void introduce(Target to) {
-    if (protocol < to.minProtocol()) {
-      finish(to, new IdentityCheck.Refused(PeerRequestException.EARLIER_RELEASE));
-    } else {
-      write(Frame.hello(identity.introduce(to.member()), to.member()));
+      write(Frame.hello(identity.introduce(target.member()), target.member()));
     }
   }
 
@@ -403,9 +387,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     if (event instanceof IdleStateEvent) {
       if (++silences == MAX_READ_TIMEOUTS) {
         LOG.debug("Closing the connection with {}: no response to keep-alive requests", peer);
-        var told = observer;
-        if (told != null && wasOpened()) {
-          told.onSilenced();
+        if (target != null && wasOpened()) {
+          target.observer().onSilenced();
         }
         close();
       } else {

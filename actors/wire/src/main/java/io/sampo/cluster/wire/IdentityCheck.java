@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 
@@ -31,13 +32,6 @@ import org.slf4j.LoggerFactory;
 /// - A caller that is not admitted does not learn the cluster's id, which members are known by.
 /// - A run that learns of another run in its place is a stranger from then on.
 final class IdentityCheck {
-  /** The consumers of what the check learns. Its methods must not block. */
-  interface Listener {
-    void onActivity(long member, long nowNanos);
-
-    /** Reports that a member is now expected at this address. */
-    void onFound(long member, PeerAddress address);
-  }
 
   /** The result of the check at the end that has opened a connection. */
   sealed interface Outcome {}
@@ -59,7 +53,8 @@ final class IdentityCheck {
   private final Hello stranger;
   private final Duration silenceLimit;
   private final LongSupplier nanoTime;
-  private final Listener listener;
+  private final FailureDetector detector;
+  private final BiConsumer<Long, PeerAddress> onFound;
   private final WarningLimiter warnings;
   private final Map<Long, KnownMember> members = new ConcurrentHashMap<>();
   private final CompletableFuture<String> superseded = new CompletableFuture<>();
@@ -68,12 +63,19 @@ final class IdentityCheck {
   private volatile MemberDirectory directory = MemberDirectory.EMPTY;
   private volatile long contestedUntilNanos;
 
-  IdentityCheck(Hello stranger, Duration silenceLimit, LongSupplier nanoTime, Listener listener) {
+  /** {@code onFound} is told at which address a member is now expected, and must not block. */
+  IdentityCheck(
+      Hello stranger,
+      Duration silenceLimit,
+      LongSupplier nanoTime,
+      FailureDetector detector,
+      BiConsumer<Long, PeerAddress> onFound) {
     this.stranger = stranger;
     this.own = stranger;
     this.silenceLimit = silenceLimit;
     this.nanoTime = nanoTime;
-    this.listener = listener;
+    this.detector = detector;
+    this.onFound = onFound;
     this.contestedUntilNanos = nanoTime.getAsLong();
     this.warnings = new WarningLimiter(LoggerFactory.getLogger(IdentityCheck.class), nanoTime);
   }
@@ -117,8 +119,11 @@ final class IdentityCheck {
                 new KnownMember(
                     id,
                     silenceLimit,
-                    () -> id == self ? Optional.of(stranger.address()) : directory.addressOf(id),
-                    address -> listener.onFound(id, address)));
+                    () ->
+                        id == self
+                            ? Optional.of(stranger.address())
+                            : directory.addressOf().apply(id),
+                    address -> onFound.accept(id, address)));
   }
 
   Optional<UUID> liveRunOf(long id) {
@@ -217,7 +222,8 @@ final class IdentityCheck {
   /** Returns true if this peer's connections to the member at an address fail. */
   boolean failsToReach(PeerAddress address) {
     return directory
-        .memberAt(address)
+        .memberAt()
+        .apply(address)
         .flatMap(id -> member(id).failure(nanoTime.getAsLong()))
         .isPresent();
   }
@@ -236,7 +242,7 @@ final class IdentityCheck {
     switch (claim.verdict()) {
       case ACCEPTED -> {
         member.onProtocol(protocol);
-        listener.onActivity(other.member(), nanoTime.getAsLong());
+        detector.recordActivity(other.member(), nanoTime.getAsLong());
       }
       case DUPLICATE, REPLACED ->
           warnings.warn(
@@ -261,7 +267,7 @@ final class IdentityCheck {
         }
         long now = nanoTime.getAsLong();
         run.heardNanos = now;
-        listener.onActivity(id, now);
+        detector.recordActivity(id, now);
         return true;
       }
 
@@ -279,7 +285,8 @@ final class IdentityCheck {
   private void followMove(long wanted, Hello other) {
     suggest(other.member(), other.address());
     directory
-        .addressOf(other.member())
+        .addressOf()
+        .apply(other.member())
         .filter(registered -> !registered.equals(other.address()))
         .ifPresent(registered -> suggest(wanted, registered));
   }

@@ -32,7 +32,6 @@ final class OutboundPeerConnection {
   private static final String QUEUE_FULL = "the send queue is full";
 
   private final KnownMember member;
-  private final int minProtocol;
   private final PeerSocketManager sockets;
   private final ConnectionHandler.Dependencies handlers;
   private final LongSupplier nanoTime;
@@ -48,16 +47,13 @@ final class OutboundPeerConnection {
    * Creates the object; the connection is opened on first use.
    *
    * @param member gives the addresses, and is told what the attempts show
-   * @param minProtocol the connection is refused if the other end has an earlier version
    */
   OutboundPeerConnection(
       KnownMember member,
-      int minProtocol,
       PeerSocketManager sockets,
       ConnectionHandler.Dependencies handlers,
       LongSupplier nanoTime) {
     this.member = member;
-    this.minProtocol = minProtocol;
     this.sockets = sockets;
     this.handlers = handlers;
     this.nanoTime = nanoTime;
@@ -178,14 +174,14 @@ final class OutboundPeerConnection {
   }
 
   private synchronized ConnectionHandler started(Connection connection, Channel channel) {
-    var target = new ConnectionHandler.Target(member.id(), connection.to, minProtocol);
+    var target =
+        new ConnectionHandler.Target(member.id(), connection.to, new PortCheck(connection.to));
     var handler = new ConnectionHandler(handlers, channel, target);
     if (current != connection) {
       channel.eventLoop().execute(handler::close); // it was abandoned during the name's lookup
       return handler;
     }
     connection.handler = handler;
-    handler.setObserver(new PortCheck(connection.to));
     if (!connection.early.isEmpty()) {
       handler.send(List.copyOf(connection.early));
       connection.early.clear();

@@ -127,7 +127,7 @@ public final class PeerClient {
 
   /**
    * Calls the process at an address, which may be a peer of another cluster. Only the services that
-   * are open to strangers answer: joins, surveys and the status.
+   * are open to strangers answer: joins, surveys and the status. Every supported release has them.
    */
   public <Q, R> CompletionStage<R> ask(
       PeerAddress peer, PeerCall<Q, R> call, Q request, Duration timeout) {
@@ -135,7 +135,7 @@ public final class PeerClient {
       return notSent(STANDALONE);
     }
     return network
-        .ask(peer, call.service(), call.request().write(request), timeout, call.sinceProtocol())
+        .ask(peer, call.service(), call.request().write(request), timeout)
         .thenApplyAsync(call.response()::read, executor);
   }
 
@@ -146,7 +146,7 @@ public final class PeerClient {
       return notSent(STANDALONE);
     }
     if (network.announcedProtocol(member).filter(own -> own < call.sinceProtocol()).isPresent()) {
-      return notSent(PeerRequestException.EARLIER_RELEASE);
+      return notSent("it runs an earlier release");
     }
     return network
         .ask(member, call.service(), call.request().write(request), limit)

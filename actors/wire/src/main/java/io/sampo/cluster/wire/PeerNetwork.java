@@ -1,7 +1,6 @@
 package io.sampo.cluster.wire;
 
 import io.netty.channel.Channel;
-import io.sampo.cluster.wire.ConnectionHandler.Target;
 import io.sampo.cluster.wire.FailureDetector.Patience;
 import io.sampo.cluster.wire.ServiceRegistry.Responses;
 import java.nio.ByteBuffer;
@@ -64,7 +63,11 @@ public final class PeerNetwork implements AutoCloseable {
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
     this.identity =
         new IdentityCheck(
-            Hello.stranger(newRun(), this.self), silenceLimit, nanoTime, new Findings());
+            Hello.stranger(newRun(), this.self),
+            silenceLimit,
+            nanoTime,
+            failureDetector,
+            this::redirect);
     this.handlers =
         new ConnectionHandler.Dependencies(
             new InboundDispatcher(services, pending, identity),
@@ -274,26 +277,21 @@ public final class PeerNetwork implements AutoCloseable {
     return askRemotely(to, service, body, limit, new Patience(silenceLimit, false));
   }
 
-  /**
-   * Sends a request to the process at an address, without naming or checking a member.
-   *
-   * @param minProtocol the request is not sent to a peer with an earlier protocol version
-   */
+  /** Sends a request to the process at an address, without naming or checking a member. */
   public CompletionStage<byte[]> ask(
-      PeerAddress at, PeerRpcService service, byte[] body, Duration limit, int minProtocol) {
+      PeerAddress at, PeerRpcService service, byte[] body, Duration limit) {
     if (at.equals(self)) {
       return own(service, body, limit).first();
     }
     long number = nextNumber();
     var response = pending.add(number, limit);
-    var target = new Target(Hello.NOBODY, at, minProtocol);
-    var link = byAddress.acquire(target);
+    var link = byAddress.acquire(at);
     link.send(question(service, number, body), List.of(number));
     return response
         .whenComplete((_, _) -> {
           pending.remove(number);
           link.forget(number);
-          byAddress.release(target, link);
+          byAddress.release(at, link);
         })
         .thenApply(Frame::array);
   }
@@ -411,36 +409,24 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private OutboundPeerConnection link(long to, PeerRpcService.Lane lane) {
-    return links.computeIfAbsent(
-        new Destination(to, lane),
-        _ -> newLink(identity.member(to), PeerProtocolVersions.MIN_SUPPORTED));
+    return links.computeIfAbsent(new Destination(to, lane), _ -> newLink(identity.member(to)));
   }
 
   /** A stranger has a single address, and what is learned about it ends with the connection. */
-  private OutboundPeerConnection newStrangerLink(Target target) {
-    var stranger =
-        new KnownMember(Hello.NOBODY, silenceLimit, () -> Optional.of(target.address()), _ -> {});
-    return newLink(stranger, target.minProtocol());
+  private OutboundPeerConnection newStrangerLink(PeerAddress at) {
+    return newLink(new KnownMember(Hello.NOBODY, silenceLimit, () -> Optional.of(at), _ -> {}));
   }
 
-  private OutboundPeerConnection newLink(KnownMember member, int minProtocol) {
-    return new OutboundPeerConnection(member, minProtocol, sockets, handlers, nanoTime);
+  private OutboundPeerConnection newLink(KnownMember member) {
+    return new OutboundPeerConnection(member, sockets, handlers, nanoTime);
   }
 
-  /** Passes what the identity check learns to the failure detector and the connections. */
-  private final class Findings implements IdentityCheck.Listener {
-    @Override
-    public void onActivity(long member, long nowNanos) {
-      failureDetector.recordActivity(member, nowNanos);
-    }
-
-    @Override
-    public void onFound(long member, PeerAddress address) {
-      for (var lane : PeerRpcService.Lane.values()) {
-        var link = links.get(new Destination(member, lane));
-        if (link != null) {
-          link.redirect(address);
-        }
+  /** Points a member's connections at the address at which it is now expected. */
+  private void redirect(long member, PeerAddress address) {
+    for (var lane : PeerRpcService.Lane.values()) {
+      var link = links.get(new Destination(member, lane));
+      if (link != null) {
+        link.redirect(address);
       }
     }
   }

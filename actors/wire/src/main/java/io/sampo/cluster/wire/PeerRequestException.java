@@ -6,9 +6,6 @@ import io.sampo.storage.model.OutageException;
 public final class PeerRequestException extends OutageException {
   private static final long serialVersionUID = 1;
 
-  /** The reason why a call is not sent to a peer whose protocol version lacks it. */
-  static final String EARLIER_RELEASE = "it runs an earlier release";
-
   private final boolean silent;
   private final boolean mayHaveArrived;
 

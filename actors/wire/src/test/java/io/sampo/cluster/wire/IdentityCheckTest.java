@@ -58,19 +58,12 @@ class IdentityCheckTest {
           });
     }
     network.follow(
-        new MemberDirectory() {
-          @Override
-          public Optional<PeerAddress> addressOf(long member) {
-            return Optional.ofNullable(registry.get(member));
-          }
-
-          @Override
-          public Optional<Long> memberAt(PeerAddress address) {
-            return registry.keySet().stream()
-                .filter(id -> address.equals(registry.get(id)))
-                .findAny();
-          }
-        });
+        new MemberDirectory(
+            member -> Optional.ofNullable(registry.get(member)),
+            address ->
+                registry.keySet().stream()
+                    .filter(id -> address.equals(registry.get(id)))
+                    .findAny()));
     started.add(network);
     return network;
   }
@@ -179,8 +172,8 @@ class IdentityCheckTest {
   void overlappingRequestsToAnAddressShareAConnectionThatEndsWithThem() throws IOException {
     try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var at = new PeerAddress("127.0.0.1", port.getLocalPort());
-      first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE, 0);
-      first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE, 0);
+      first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE);
+      first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE);
       try (var old = port.accept()) {
         read(old);
         write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 14, 0, 1, new byte[0]));
@@ -199,7 +192,7 @@ class IdentityCheckTest {
 
   private static CompletionStage<byte[]> askAt(
       PeerNetwork from, PeerNetwork to, PeerRpcService service) {
-    return from.ask(to.address(), service, new byte[0], PATIENCE, 0);
+    return from.ask(to.address(), service, new byte[0], PATIENCE);
   }
 
   @Test

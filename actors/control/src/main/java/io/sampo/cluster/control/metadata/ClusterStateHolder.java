@@ -2,6 +2,9 @@ package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.MetadataListenerNotifier;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.wire.MemberDirectory;
+import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +28,17 @@ public final class ClusterStateHolder {
   /** Returns the catalog, the part of the state that the coordinator writes. */
   public Catalog catalog() {
     return catalog;
+  }
+
+  /** Shows the peer registry to the network. */
+  public MemberDirectory addresses() {
+    return new MemberDirectory(
+        member -> state.peers().uriOf(new MemberId(member)).map(PeerAddress::of),
+        address ->
+            state.peers().known().values().stream()
+                .filter(peer -> PeerAddress.of(peer.uri()).equals(address))
+                .map(PeerRegistry.Peer::member)
+                .findFirst());
   }
 
   /**

@@ -13,7 +13,6 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
-import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
@@ -49,7 +48,7 @@ class PeerRaftTransportTest {
           here.network(), metadata, liveness, InstantSource.fixed(NOW), nanos::get);
 
   PeerRaftTransportTest() {
-    here.network().follow(new RegisteredAddresses(metadata));
+    here.network().follow(metadata.addresses());
     there.network().onMessage(PeerRpcService.RAFT, arrived::add);
     new MetadataStateMachine(new MemoryStore(), metadata)
         .apply(

@@ -11,7 +11,6 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
@@ -61,7 +60,7 @@ final class StatusTestPeer implements AutoCloseable {
   StatusTestPeer(MemberId self, RaftMemberStatus view) {
     this.self = self;
     this.peers = new StubPeers(self.peer(), PeerHealth.HEALTHY);
-    network.as(self.value()).network().follow(new RegisteredAddresses(metadata));
+    network.as(self.value()).network().follow(metadata.addresses());
     this.view = view;
     this.group = new FakeGroup(view).see(() -> this.view);
     this.status =

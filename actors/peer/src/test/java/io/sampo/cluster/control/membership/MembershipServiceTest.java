@@ -30,7 +30,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftGroup.Applied;
-import io.sampo.cluster.raft.RaftListener;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerProtocolVersions;
@@ -115,7 +115,10 @@ class MembershipServiceTest {
     log(new RaftLogOperation.Acquire(null, CLUSTER));
     var log =
         new RaftProposalClient(
-            group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE);
+            group,
+            (_, _, _) -> failure(Kind.UNKNOWN),
+            SystemScheduler.INSTANCE,
+            TestInstruments.UNREAD);
     AdmissionService.start(dependencies(group, log, here), joins);
     var planner = new MembershipChangePlanner(5, Duration.ofSeconds(2), () -> 0);
     started.add(new MembershipService(group, metadata, planner, () -> {}));
@@ -224,8 +227,7 @@ class MembershipServiceTest {
                 here.address(),
                 PeerRpcService.JOIN,
                 MembershipMessages.JOIN.request().write(request),
-                PATIENCE,
-                0);
+                PATIENCE);
     return MembershipMessages.JOIN.response().read(reply.toCompletableFuture().join()).refusal();
   }
 
@@ -404,7 +406,7 @@ class MembershipServiceTest {
               follower,
               (_, _, _) -> failure(Kind.UNKNOWN),
               SystemScheduler.INSTANCE,
-              RaftListener.NONE);
+              TestInstruments.UNREAD);
       AdmissionService.start(dependencies(follower, log, between), joins);
 
       var admitted = join(COMER, there.uri(), null, 1, between.address(), PATIENCE);
@@ -427,7 +429,7 @@ class MembershipServiceTest {
               follower,
               (_, _, _) -> failure(Kind.UNKNOWN),
               SystemScheduler.INSTANCE,
-              RaftListener.NONE);
+              TestInstruments.UNREAD);
       AdmissionService.start(dependencies(follower, log, between), joins);
 
       join(member(1).peer(), here.uri(), member(1), 1, between.address(), PATIENCE);
