@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -130,8 +129,8 @@ public record CatalogState(
     return deletions;
   }
 
-  /** Returns the metadata keys that start with a prefix. */
-  public SortedMap<String, String> keysBelow(String prefix) {
+  /** Returns the metadata keys that start with a prefix, in ascending order. */
+  public Map<String, String> keysBelow(String prefix) {
     return keys.subMap(prefix, prefix + Character.MAX_VALUE);
   }
 

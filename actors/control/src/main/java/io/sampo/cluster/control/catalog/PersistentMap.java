@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is a weight-balanced tree with the parameters (3, 2) of Hirai and Yamamoto (2011).
  */
-// Two versions share a subtree as the same object, and no caller needs the rest of NavigableMap.
-@SuppressWarnings({"ReferenceEquality", "JdkObsolete"})
-public final class PersistentMap<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
+@SuppressWarnings("ReferenceEquality") // two versions share a subtree as the same object
+public final class PersistentMap<K, V> extends AbstractMap<K, V> {
   /** A subtree may weigh at most this many times as much as its sibling. */
   private static final int MAX_IMBALANCE = 3;
 
@@ -64,7 +62,7 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> implements Sort
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private PersistentMap(Map<K, V> entries) {
-    this(naturalOrder(), build(List.copyOf(inNaturalOrder(entries).entrySet())));
+    this(naturalOrder(), build(List.copyOf(new TreeMap<>(entries).entrySet())));
   }
 
   /** Returns the empty map in the natural order of its keys. */
@@ -87,10 +85,6 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> implements Sort
   @SuppressWarnings("unchecked") // the factories accept only comparable keys
   private static <K> Comparator<K> naturalOrder() {
     return (Comparator<K>) Comparator.<String>naturalOrder();
-  }
-
-  private static <K, V> SortedMap<K, V> inNaturalOrder(Map<K, V> entries) {
-    return new TreeMap<>(entries);
   }
 
   private static <K, V> @Nullable Node<K, V> build(List<Entry<K, V>> sorted) {
@@ -302,50 +296,23 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> implements Sort
     };
   }
 
-  @Override
-  public Comparator<? super K> comparator() {
-    return order;
-  }
-
-  @Override
-  public K firstKey() {
-    return nodeAt(root, 0).key;
-  }
-
-  @Override
-  public K lastKey() {
+  K lastKey() {
     return nodeAt(root, size() - 1).key;
   }
 
-  @Override
-  public SortedMap<K, V> subMap(K from, K to) {
-    return range(from, to);
-  }
-
-  @Override
-  public SortedMap<K, V> headMap(K to) {
-    return range(null, to);
-  }
-
-  @Override
-  public SortedMap<K, V> tailMap(K from) {
-    return range(from, null);
-  }
-
-  /** Copies the entries from {@code from}, inclusive, to {@code to}; null means no bound. */
-  private SortedMap<K, V> range(@Nullable K from, @Nullable K to) {
+  /** Copies the entries from {@code from}, inclusive, to {@code to}, exclusive. */
+  public PersistentMap<K, V> subMap(K from, K to) {
     var entries = new ArrayList<Entry<K, V>>();
     collect(root, from, to, entries);
     return new PersistentMap<>(order, build(entries));
   }
 
-  private void collect(
-      @Nullable Node<K, V> node, @Nullable K from, @Nullable K to, List<Entry<K, V>> into) {
+  private void collect(@Nullable Node<K, V> node, K from, K to, List<Entry<K, V>> into) {
     if (node == null) {
       return;
     }
-    boolean reachesStart = from == null || order.compare(node.key, from) >= 0;
-    boolean precedesEnd = to == null || order.compare(node.key, to) < 0;
+    boolean reachesStart = order.compare(node.key, from) >= 0;
+    boolean precedesEnd = order.compare(node.key, to) < 0;
     if (reachesStart) {
       collect(node.left, from, to, into);
     }

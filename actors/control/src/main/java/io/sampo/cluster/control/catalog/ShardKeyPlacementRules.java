@@ -10,7 +10,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionParams;
 import java.util.HashSet;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -144,7 +144,7 @@ public final class ShardKeyPlacementRules {
             draft.setKey(ShardKeyPlacement.prefix(fork) + name.substring(start), json));
   }
 
-  private SortedMap<String, String> stored(UUID collection) {
+  private Map<String, String> stored(UUID collection) {
     return state.keysBelow(ShardKeyPlacement.prefix(collection));
   }
 

@@ -5,6 +5,7 @@ import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaId;
@@ -63,7 +64,7 @@ public record BalancerState(
         || key.startsWith(REPLICA_TARGETS_PREFIX);
   }
 
-  public static BalancerState of(SortedMap<String, String> keys) {
+  public static BalancerState of(PersistentMap<String, String> keys) {
     var traits = new HashMap<PeerId, PeerAttributes>();
     var draining = new HashSet<PeerId>();
     var replicaTargets = new TreeMap<String, Map<ReplicaId, Integer>>();
@@ -92,7 +93,7 @@ public record BalancerState(
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  private static Map<String, JsonNode> below(SortedMap<String, String> keys, String prefix) {
+  private static Map<String, JsonNode> below(PersistentMap<String, String> keys, String prefix) {
     var found = new TreeMap<String, JsonNode>();
     keys.subMap(prefix, prefix + Character.MAX_VALUE)
         .forEach((key, text) ->

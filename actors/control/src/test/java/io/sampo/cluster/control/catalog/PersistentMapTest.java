@@ -41,10 +41,9 @@ class PersistentMapTest {
       assertThat(map.get(key)).isEqualTo(model.get(key));
       assertThat(map.hashCode()).isEqualTo(model.hashCode());
       assertThat(map.subMap(key, key + 9)).isEqualTo(model.subMap(key, key + 9));
-      assertThat(map.headMap(key)).isEqualTo(model.headMap(key));
-      assertThat(map.tailMap(key)).isEqualTo(model.tailMap(key));
-      assertThat(map.firstEntry()).isEqualTo(model.firstEntry());
-      assertThat(map.lastEntry()).isEqualTo(model.lastEntry());
+      if (!model.isEmpty()) {
+        assertThat(map.lastKey()).isEqualTo(model.lastKey());
+      }
       for (int other : List.of(Math.max(0, step - 1), random.nextInt(step + 1))) {
         assertThat(map.changesSince(versions.get(other)))
             .isEqualTo(changes(models.get(other), model));

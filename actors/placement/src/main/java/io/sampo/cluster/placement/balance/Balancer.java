@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -117,7 +116,7 @@ public final class Balancer {
   /** The balancer's state, and the metadata keys from which it was parsed. */
   private BalancerState stored = BalancerState.of(CatalogState.EMPTY.keys());
 
-  private SortedMap<String, String> storedKeys = CatalogState.EMPTY.keys();
+  private Map<String, String> storedKeys = CatalogState.EMPTY.keys();
 
   private volatile CatalogState last;
 

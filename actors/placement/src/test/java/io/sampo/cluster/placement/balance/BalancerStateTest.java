@@ -2,11 +2,11 @@ package io.sampo.cluster.placement.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.storage.model.PeerId;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class BalancerStateTest {
@@ -14,12 +14,13 @@ class BalancerStateTest {
   @Test
   void ignoresPeerIdsThatItWouldWriteDifferently() {
     var keys = Map.of("sampo/drain/07", "true", "sampo/peer/+7", "{\"zone\": \"a\"}");
-    assertThat(BalancerState.of(new TreeMap<>(keys)).staleKeys(Set.of())).isEmpty();
+    assertThat(BalancerState.of(PersistentMap.copyOf(keys)).staleKeys(Set.of())).isEmpty();
   }
 
   @Test
   void drainsAPeerOnlyIfItsValueIsTrue() {
     var keys = Map.of("sampo/drain/1", "true", "sampo/drain/2", "false", "sampo/drain/3", "{}");
-    assertThat(BalancerState.of(new TreeMap<>(keys)).draining()).containsExactly(new PeerId(1));
+    assertThat(BalancerState.of(PersistentMap.copyOf(keys)).draining())
+        .containsExactly(new PeerId(1));
   }
 }
