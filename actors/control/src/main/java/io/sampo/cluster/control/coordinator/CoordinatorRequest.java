@@ -1,5 +1,10 @@
 package io.sampo.cluster.control.coordinator;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -22,7 +27,27 @@ import org.jspecify.annotations.Nullable;
  * @param firstSentAt in a retry, the origin's catalog index at the first attempt.
  */
 public record CoordinatorRequest(
-    UUID id, CatalogCommand command, PeerId origin, Instant deadline, @Nullable Long firstSentAt) {
+    UUID id,
+    CatalogCommand command,
+    PeerId origin,
+    @JsonProperty("deadlineMillis")
+        @JsonSerialize(converter = ToMillis.class)
+        @JsonDeserialize(converter = FromMillis.class)
+        Instant deadline,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstSentAt) {
+  static final class ToMillis extends StdConverter<Instant, Long> {
+    @Override
+    public Long convert(Instant moment) {
+      return moment.toEpochMilli();
+    }
+  }
+
+  static final class FromMillis extends StdConverter<Long, Instant> {
+    @Override
+    public Instant convert(Long millis) {
+      return Instant.ofEpochMilli(millis);
+    }
+  }
 
   /**
    * Sends the request to the coordinator or its proxy. Fails after the timeout, even if the actor

@@ -16,7 +16,7 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
 
   private final ActorRefResolver refs;
 
-  private record WireExecute(CoordinatorCodec.WireRequest request, String replyTo) {}
+  private record WireExecute(CoordinatorRequest request, String replyTo) {}
 
   private record WakeForm(long catalogIndex, String replyTo) {}
 
@@ -44,8 +44,7 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
     var form =
         switch (message) {
           case Coordinator.Command.Execute(var request, var replyTo) ->
-              new WireExecute(
-                  CoordinatorCodec.WireRequest.of(request), refs.toSerializationFormat(replyTo));
+              new WireExecute(request, refs.toSerializationFormat(replyTo));
           case CollectionSupervisor.Command.Wake(var index, var replyTo) ->
               new WakeForm(index, refs.toSerializationFormat(replyTo));
           default -> message;
@@ -56,11 +55,10 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     return switch (manifest) {
-      case RESPONSE -> CoordinatorCodec.RESPONSE.read(bytes);
+      case RESPONSE -> CatalogCodec.read(bytes, Coordinator.Response.class);
       case EXECUTE -> {
         var form = CatalogCodec.read(bytes, WireExecute.class);
-        yield new Coordinator.Command.Execute(
-            form.request().request(), refs.resolveActorRef(form.replyTo()));
+        yield new Coordinator.Command.Execute(form.request(), refs.resolveActorRef(form.replyTo()));
       }
       case WAKE -> {
         var form = CatalogCodec.read(bytes, WakeForm.class);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerCall;
@@ -22,8 +23,11 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
   /** Timeout for a request that this peer forwards to the coordinator for another peer. */
   private static final Duration RELAY_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofMillis(400));
 
-  private static final PeerCall<CoordinatorRequest, Response> RELAY =
-      PeerCall.of(PeerRpcService.COORDINATE, CoordinatorCodec.REQUEST, CoordinatorCodec.RESPONSE);
+  static final PeerCall<CoordinatorRequest, Response> RELAY =
+      PeerCall.of(
+          PeerRpcService.COORDINATE,
+          CatalogCodec.peerCodec(CoordinatorRequest.class),
+          CatalogCodec.peerCodec(Response.class));
 
   private final PeerClient peers;
   private final CoordinatorClient inside;

@@ -9,8 +9,8 @@ class RecordedCoordinatorMessagesTest {
     new GoldenFile<>(
             "coordinator-request",
             CoordinatorRequest.class,
-            CoordinatorCodec.REQUEST::write,
-            CoordinatorCodec.REQUEST::read)
+            RelayingCoordinatorClient.RELAY.request()::write,
+            RelayingCoordinatorClient.RELAY.request()::read)
         .check();
   }
 
@@ -19,8 +19,8 @@ class RecordedCoordinatorMessagesTest {
     new GoldenFile<>(
             "coordinator-answer",
             Coordinator.Response.class,
-            CoordinatorCodec.RESPONSE::write,
-            CoordinatorCodec.RESPONSE::read)
+            RelayingCoordinatorClient.RELAY.response()::write,
+            RelayingCoordinatorClient.RELAY.response()::read)
         .check();
   }
 }

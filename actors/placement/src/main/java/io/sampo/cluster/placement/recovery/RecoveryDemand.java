@@ -1,7 +1,9 @@
 package io.sampo.cluster.placement.recovery;
 
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
@@ -21,11 +23,12 @@ import java.util.function.Supplier;
  * that may host the scheduler. Thread-safe.
  */
 public final class RecoveryDemand {
-  /** The message that names a shard. */
-  record Wanted(UUID collection, int shard) {}
 
-  static final PeerCall<Wanted, Boolean> WANT =
-      PeerCall.json(PeerRpcService.RECOVERY_DEMAND, Wanted.class, Boolean.class);
+  static final PeerCall<ReplicaId, Boolean> WANT =
+      PeerCall.of(
+          PeerRpcService.RECOVERY_DEMAND,
+          CatalogCodec.peerCodec(ReplicaId.class),
+          PeerCodec.json(Boolean.class));
 
   /** How long a shard stays wanted. Further requests for it send nothing in the first half. */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
@@ -48,19 +51,14 @@ public final class RecoveryDemand {
   public static RecoveryDemand start(
       PeerClient client, Supplier<List<PeerId>> hosts, LongSupplier nanoTime) {
     var demand = new RecoveryDemand(client, hosts, nanoTime);
-    client.serve(
-        WANT,
-        wanted ->
-            CompletableFuture.completedStage(
-                demand.record(new ReplicaId(wanted.collection(), new ShardId(wanted.shard())))));
+    client.serve(WANT, shard -> CompletableFuture.completedStage(demand.record(shard)));
     return demand;
   }
 
   /** Reports that a request has failed for lack of the shard's replicas. Does not block. */
   public void report(ReplicaId shard) {
     if (record(shard)) {
-      var wanted = new Wanted(shard.collection(), shard.shard().value());
-      var _ = client.askAll(hosts.get(), WANT, wanted, LIFETIME);
+      var _ = client.askAll(hosts.get(), WANT, shard, LIFETIME);
     }
   }
 

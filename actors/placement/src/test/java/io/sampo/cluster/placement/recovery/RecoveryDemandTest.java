@@ -55,7 +55,7 @@ class RecoveryDemandTest {
 
   @Test
   void theMessageIsAsRecorded() {
-    var message = RecoveryDemand.WANT.request().write(new RecoveryDemand.Wanted(COLLECTION, 3));
+    var message = RecoveryDemand.WANT.request().write(new ReplicaId(COLLECTION, new ShardId(3)));
 
     assertThat(new String(message, UTF_8))
         .isEqualTo("{\"collection\":\"00000000-0000-0001-0000-000000000002\",\"shard\":3}");
