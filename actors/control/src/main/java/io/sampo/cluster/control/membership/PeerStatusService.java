@@ -13,8 +13,10 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.raft.RaftMemberStatus.Role;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerClient.Responses;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.io.DiskBudget;
@@ -32,13 +34,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /** Serves this peer's status to other peers and fetches theirs. Thread-safe. */
 public final class PeerStatusService {
@@ -51,7 +51,7 @@ public final class PeerStatusService {
   private volatile boolean isStarting = true;
 
   /** The replica loads that were reported at a catalog index and an activity of each peer. */
-  private record Loads(long index, Map<Long, Long> activity, List<ReplicaLoadReport> reports) {}
+  private record Loads(long index, Map<PeerId, Long> activity, List<ReplicaLoadReport> reports) {}
 
   public record Dependencies(
       RaftGroup group,
@@ -113,29 +113,13 @@ public final class PeerStatusService {
     return new StatusRequest(dependencies.group().view().self().value(), detailsLevel, loadsOnly);
   }
 
-  /** Fetches the status of all peers. A peer that times out maps to empty. */
-  public CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(
-      int detailsLevel, Duration limit) {
-    return ask(_ -> true, request(detailsLevel, false), limit);
-  }
-
-  private CompletionStage<SortedMap<Long, Optional<StatusReport>>> ask(
-      Predicate<Long> peers, StatusRequest request, Duration limit) {
-    var asked =
-        dependencies.metadata().state().peers().known().keySet().stream()
-            .filter(peers)
-            .map(PeerId::new)
-            .toList();
+  /** Fetches the status of all peers. */
+  public CompletionStage<Responses<StatusReport>> all(int detailsLevel, Duration limit) {
+    var peers =
+        dependencies.metadata().state().peers().known().keySet().stream().map(PeerId::new).toList();
     return dependencies
         .client()
-        .askAll(asked, MembershipMessages.STATUS, request, limit)
-        .thenApply(responses -> {
-          var reports = new TreeMap<Long, Optional<StatusReport>>();
-          for (var peer : asked) {
-            reports.put(peer.value(), Optional.ofNullable(responses.byPeer().get(peer)));
-          }
-          return reports;
-        });
+        .askAll(peers, MembershipMessages.STATUS, request(detailsLevel, false), limit);
   }
 
   /**
@@ -146,10 +130,17 @@ public final class PeerStatusService {
     long index = dependencies.metadata().catalog().state().index();
     return all(0, limit)
         .thenCompose(statuses -> {
-          var activity = new HashMap<Long, Long>();
-          statuses.forEach(
-              (peer, status) -> status.ifPresent(report -> activity.put(peer, report.activity())));
-          disks = disksOf(statuses);
+          var activity = new HashMap<PeerId, Long>();
+          var found = new HashMap<PeerId, DiskSpaceReport>();
+          statuses
+              .byPeer()
+              .forEach((peer, report) -> {
+                activity.put(peer, report.activity());
+                if (report.disk() != null) {
+                  found.put(peer, report.disk().rounded());
+                }
+              });
+          disks = Map.copyOf(found);
           var last = loads;
           return last.index() == index && last.activity().equals(activity)
               ? CompletableFuture.completedStage(last.reports())
@@ -162,24 +153,19 @@ public final class PeerStatusService {
     return disks;
   }
 
-  private static Map<PeerId, DiskSpaceReport> disksOf(Map<Long, Optional<StatusReport>> statuses) {
-    var found = new HashMap<PeerId, DiskSpaceReport>();
-    statuses.forEach((peer, status) ->
-        status
-            .map(StatusReport::disk)
-            .ifPresent(disk -> found.put(new PeerId(peer), disk.rounded())));
-    return Map.copyOf(found);
-  }
-
   private CompletionStage<List<ReplicaLoadReport>> fetchLoads(
-      long index, Map<Long, Long> activity, Duration limit) {
-    return ask(activity::containsKey, request(LEVEL_OF_REPLICAS, true), limit)
+      long index, Map<PeerId, Long> activity, Duration limit) {
+    var request = request(LEVEL_OF_REPLICAS, true);
+    return dependencies
+        .client()
+        .askAll(activity.keySet(), MembershipMessages.STATUS, request, limit)
         .thenApply(statuses -> {
-          var uses = new ArrayList<ReplicaLoadReport>();
-          statuses.forEach((peer, status) ->
-              status.ifPresent(report -> uses.addAll(uses(new PeerId(peer), report))));
-          var reports = List.copyOf(uses);
-          if (!statuses.containsValue(Optional.<StatusReport>empty())) {
+          var reports =
+              statuses.byPeer().entrySet().stream()
+                  .sorted(Map.Entry.comparingByKey(ReplicaSet.BY_ID))
+                  .flatMap(status -> uses(status.getKey(), status.getValue()).stream())
+                  .toList();
+          if (statuses.missing().isEmpty()) {
             loads = new Loads(index, activity, reports);
           }
           return reports;

@@ -26,6 +26,7 @@ import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.wire.PeerClient.Responses;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -42,7 +43,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -181,16 +181,13 @@ public record DistributedClusterApi(
         .thenApply(reports -> merge(reports, detailsLevel));
   }
 
-  private ClusterTelemetry merge(
-      SortedMap<Long, Optional<StatusReport>> reports, int detailsLevel) {
+  private ClusterTelemetry merge(Responses<StatusReport> responses, int detailsLevel) {
+    var reports = new TreeMap<PeerId, StatusReport>(ReplicaSet.BY_ID);
+    reports.putAll(responses.byPeer());
     var peers = new TreeMap<PeerId, Peer>(ReplicaSet.BY_ID);
-    var known = holder.state().peers();
-    reports.forEach((peer, report) ->
-        peers.put(
-            new PeerId(peer),
-            new Peer(
-                known.of(new PeerId(peer)).map(at -> at.uri() + "/").orElse(""),
-                report.map(DistributedClusterApi::details))));
+    reports.forEach(
+        (peer, report) -> peers.put(peer, new Peer(uriOf(peer), Optional.of(details(report)))));
+    responses.missing().forEach(peer -> peers.put(peer, new Peer(uriOf(peer), Optional.empty())));
     var collections = new TreeMap<String, List<Shard>>();
     for (var entry : holder.catalog().state().collections().values()) {
       var shards = new ArrayList<Shard>();
@@ -208,26 +205,29 @@ public record DistributedClusterApi(
     return new ClusterTelemetry(collections, peers);
   }
 
+  private String uriOf(PeerId peer) {
+    return holder.state().peers().of(peer).map(known -> known.uri() + "/").orElse("");
+  }
+
   private static List<Replica> replicas(
-      String collection, int shard, SortedMap<Long, Optional<StatusReport>> reports) {
+      String collection, int shard, Map<PeerId, StatusReport> reports) {
     var replicas = new ArrayList<Replica>();
     reports.forEach((peer, report) ->
-        report.ifPresent(said ->
-            said.replicas().getOrDefault(collection, List.of()).stream()
-                .filter(replica -> replica.shard() == shard)
-                .map(replica ->
-                    new Replica(
-                        new PeerId(peer),
-                        ReplicaState.valueOf(replica.state()),
-                        replica.status().toLowerCase(Locale.ROOT),
-                        replica.optimizedPoints(),
-                        replica.vectorsBytes(),
-                        replica.payloadsBytes(),
-                        replica.points(),
-                        replica.vectors(),
-                        replica.vectorsByName(),
-                        replica.history()))
-                .forEach(replicas::add)));
+        report.replicas().getOrDefault(collection, List.of()).stream()
+            .filter(replica -> replica.shard() == shard)
+            .map(replica ->
+                new Replica(
+                    peer,
+                    ReplicaState.valueOf(replica.state()),
+                    replica.status().toLowerCase(Locale.ROOT),
+                    replica.optimizedPoints(),
+                    replica.vectorsBytes(),
+                    replica.payloadsBytes(),
+                    replica.points(),
+                    replica.vectors(),
+                    replica.vectorsByName(),
+                    replica.history()))
+            .forEach(replicas::add));
     return replicas;
   }
 
