@@ -34,9 +34,12 @@ final class RaftEntryAndSnapshotCodec {
   private static final int NEW_TERM = 3;
   private static final int NEW_TENURE = 4;
 
-  private static final int LEARNER = 1;
-  private static final int VOTER = 2;
-  private static final int REMOVED = 3;
+  /** The changes of members in the order of their codes, which start at 1. */
+  private static final List<MembershipChangeMode> MODES =
+      List.of(
+          MembershipChangeMode.ADD_LEARNER,
+          MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER,
+          MembershipChangeMode.REMOVE_MEMBER);
 
   private RaftEntryAndSnapshotCodec() {}
 
@@ -61,7 +64,8 @@ final class RaftEntryAndSnapshotCodec {
       case UpdateRaftGroupMembersOp change -> {
         write(out.int8(MEMBERS), change.getMembers());
         write(out, change.getVotingMembers());
-        out.int64(MicroRaftMemberId.number(change.getEndpoint())).int8(code(change.getMode()));
+        out.int64(MicroRaftMemberId.number(change.getEndpoint()));
+        out.int8(MODES.indexOf(change.getMode()) + 1);
       }
       case NoOpEntry entry when entry.equals(NoOpEntry.ENTRY) -> out.int8(NEW_TERM);
       case NoOpEntry(var tenure) -> out.int8(NEW_TENURE).int64(tenure);
@@ -86,21 +90,11 @@ final class RaftEntryAndSnapshotCodec {
     };
   }
 
-  private static int code(MembershipChangeMode mode) {
-    return switch (mode) {
-      case ADD_LEARNER -> LEARNER;
-      case ADD_OR_PROMOTE_TO_FOLLOWER -> VOTER;
-      case REMOVE_MEMBER -> REMOVED;
-    };
-  }
-
   private static MembershipChangeMode mode(int code) {
-    return switch (code) {
-      case LEARNER -> MembershipChangeMode.ADD_LEARNER;
-      case VOTER -> MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER;
-      case REMOVED -> MembershipChangeMode.REMOVE_MEMBER;
-      default -> throw new IllegalArgumentException("no change of members: " + code);
-    };
+    if (code < 1 || code > MODES.size()) {
+      throw new IllegalArgumentException("no change of members: " + code);
+    }
+    return MODES.get(code - 1);
   }
 
   static ByteWriter write(ByteWriter out, Collection<RaftEndpoint> members) {

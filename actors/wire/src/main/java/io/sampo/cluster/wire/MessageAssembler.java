@@ -46,14 +46,10 @@ final class MessageAssembler {
       return bodyBytes + (long) bodies.size() * PART_BYTES;
     }
 
-    byte[] joined() {
-      var whole = new byte[bodyBytes];
-      int at = 0;
-      for (var body : bodies.values()) {
-        System.arraycopy(body, 0, whole, at, body.length);
-        at += body.length;
-      }
-      return whole;
+    ByteBuffer joined() {
+      var whole = ByteBuffer.allocate(bodyBytes);
+      bodies.values().forEach(whole::put);
+      return whole.flip();
     }
   }
 
@@ -74,7 +70,7 @@ final class MessageAssembler {
     bytes += frame.body().length + PART_BYTES;
     if (parts.bodies.size() == parts.all) {
       close(key);
-      return Optional.of(ByteBuffer.wrap(parts.joined()));
+      return Optional.of(parts.joined());
     }
     while (open.size() > MAX_MESSAGES || bytes > maxBytes) {
       close(open.keySet().iterator().next());

@@ -10,6 +10,7 @@ import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ShardEpochs;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.keyvalue.KeyValueStore;
@@ -250,7 +251,7 @@ public final class MetadataStore {
     } else {
       if (!wasSplit || change.affects(MetadataStore::header)) {
         var json = RaftLogEntryCodec.bytes(header(entry), CollectionEntry.class);
-        batch.put(key, ByteBuffer.allocate(1 + json.length).put(SPLIT_MARKER).put(json).array());
+        batch.put(key, new ByteWriter().int8(SPLIT_MARKER).raw(json).toBytes());
       }
       (wasSplit ? change.shards() : entry.shardIds())
           .forEach(shard -> writeShard(entry, shard, batch));
@@ -278,11 +279,7 @@ public final class MetadataStore {
   }
 
   private static byte[] shardKey(CollectionEntry entry, ShardId shard) {
-    var prefix = shardPrefix(entry.uuid());
-    return ByteBuffer.allocate(prefix.length + Integer.BYTES)
-        .put(prefix)
-        .putInt(shard.value())
-        .array();
+    return new ByteWriter().raw(shardPrefix(entry.uuid())).int32(shard.value()).toBytes();
   }
 
   private WrittenOutcomes written(RecentCommandOutcomes outcomes) {
@@ -310,7 +307,7 @@ public final class MetadataStore {
       if (value == null) {
         batch.delete(key(kind, change.key()));
       } else {
-        batch.put(key(kind, change.key()), text(value));
+        batch.put(key(kind, change.key()), value.getBytes(UTF_8));
       }
     }
   }
@@ -328,15 +325,6 @@ public final class MetadataStore {
   }
 
   private static byte[] key(byte kind, String name) {
-    var text = text(name);
-    var key = new byte[2 + text.length];
-    key[0] = PREFIX;
-    key[1] = kind;
-    System.arraycopy(text, 0, key, 2, text.length);
-    return key;
-  }
-
-  private static byte[] text(String text) {
-    return text.getBytes(UTF_8);
+    return new ByteWriter().int8(PREFIX).int8(kind).raw(name.getBytes(UTF_8)).toBytes();
   }
 }

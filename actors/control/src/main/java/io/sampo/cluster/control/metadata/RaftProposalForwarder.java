@@ -9,11 +9,11 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -62,11 +62,7 @@ public final class RaftProposalForwarder {
     @Override
     public byte[] write(RaftGroup.Applied applied) {
       var result = RaftLogEntryCodec.write((RaftApplyResult) applied.answer());
-      return ByteBuffer.allocate(1 + Long.BYTES + result.length)
-          .put(DONE)
-          .putLong(applied.index())
-          .put(result)
-          .array();
+      return new ByteWriter().int8(DONE).int64(applied.index()).raw(result).toBytes();
     }
 
     @Override
@@ -77,13 +73,13 @@ public final class RaftProposalForwarder {
 
     @Override
     public RaftGroup.Applied read(byte[] body) {
-      if (body[0] != DONE) {
-        boolean isKnown = body[0] > 0 && body[0] <= ERRORS.size();
-        throw new ConsensusException(isKnown ? ERRORS.get(body[0] - 1) : Kind.UNKNOWN, "refused");
+      var in = new ByteReader(body);
+      int code = in.int8();
+      if (code != DONE) {
+        boolean isKnown = code > 0 && code <= ERRORS.size();
+        throw new ConsensusException(isKnown ? ERRORS.get(code - 1) : Kind.UNKNOWN, "refused");
       }
-      var result = Arrays.copyOfRange(body, 1 + Long.BYTES, body.length);
-      return new RaftGroup.Applied(
-          ByteBuffer.wrap(body).getLong(1), RaftLogEntryCodec.readResponse(result));
+      return new RaftGroup.Applied(in.int64(), RaftLogEntryCodec.readResponse(in.rest()));
     }
   }
 }
