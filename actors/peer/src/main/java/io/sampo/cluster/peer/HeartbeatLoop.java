@@ -8,6 +8,7 @@ import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.start.MoveAnnouncer;
 import io.sampo.cluster.data.routing.replica.CatalogGate;
 import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -48,9 +49,8 @@ final class HeartbeatLoop implements AutoCloseable {
     settings = parts.settings();
     exchange = new HeartbeatExchange(parts.liveness(), others);
     monitor = new HealthMonitor(parts, others.view, status);
-    sender =
-        HeartbeatSender.start(
-            parts.network(), exchange, this::beat, settings.clock(), settings.nanoTime());
+    parts.network().onMessage(PeerRpcService.HEARTBEAT, this::receive);
+    sender = new HeartbeatSender(this::beat);
     parts.metadata().catalog().listenToCollections(_ -> announceCatalog());
   }
 
@@ -62,6 +62,10 @@ final class HeartbeatLoop implements AutoCloseable {
     if (!others.isRelayed()) {
       sender.soon();
     }
+  }
+
+  private void receive(byte[] message) {
+    exchange.receive(message, settings.nanoTime().getAsLong(), settings.clock().millis());
   }
 
   private void beat() {

@@ -2,7 +2,6 @@ package io.sampo.cluster.raft;
 
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
-import io.microraft.impl.state.RaftState;
 import java.time.Clock;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,16 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /** Exposes the leader's replication progress for each follower. Confined to the Raft thread. */
-final class FollowerProgress {
-  private final RaftNodeImpl node;
-  private final Clock clock;
-  private final RaftState state;
-
-  FollowerProgress(RaftNodeImpl node, Clock clock) {
-    this.node = node;
-    this.clock = clock;
-    this.state = node.state();
-  }
+record FollowerProgress(RaftNodeImpl node, Clock clock) {
 
   /** Returns each follower's match index, or an empty map if this member is not the leader. */
   Map<MemberId, Long> matched() {
@@ -36,7 +26,7 @@ final class FollowerProgress {
 
   private Map<MemberId, Long> ofFollowers(ToLongFunction<FollowerState> what) {
     var values = new TreeMap<MemberId, Long>();
-    var leader = state.leaderState();
+    var leader = node.state().leaderState();
     if (leader != null) {
       leader
           .getFollowerStates()

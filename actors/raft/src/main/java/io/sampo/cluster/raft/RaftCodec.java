@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * peer are detected before the body is read. In version 2, the sender's {@link LogHistory} follows
  * the body. Immutable.
  */
-final class RaftCodec {
+record RaftCodec(UUID cluster, MemberId self) {
   /** The MicroRaft group id. Each process runs exactly one group. */
   static final String GROUP = "catalog";
 
@@ -46,14 +46,6 @@ final class RaftCodec {
 
   /** Minimum size of an encoded entry: index, term and operation type. */
   private static final int MIN_ENTRY_BYTES = 13;
-
-  private final UUID cluster;
-  private final MemberId self;
-
-  RaftCodec(UUID cluster, MemberId self) {
-    this.cluster = cluster;
-    this.self = self;
-  }
 
   sealed interface Incoming {
     record Message(RaftMessage message, @Nullable LogHistory history) implements Incoming {}

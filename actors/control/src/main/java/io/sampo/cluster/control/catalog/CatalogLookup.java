@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.storage.model.PeerId;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,6 +26,9 @@ record CatalogLookup(
     PersistentMap<String, PersistentMap<String, String>> aliases,
     Set<PeerId> listeners,
     long userMetadataBytes) {
+  /** Estimated heap for one object and its slot in a list or map. */
+  private static final int VALUE_BYTES = 40;
+
   private static final CatalogLookup EMPTY =
       new CatalogLookup(
           PersistentMap.empty(),
@@ -68,10 +72,7 @@ record CatalogLookup(
     }
     boolean sameConfig =
         before != null && after != null && Objects.equals(before.config(), after.config());
-    long grownBytes =
-        sameConfig
-            ? 0
-            : UserMetadataSizeEstimator.bytes(after) - UserMetadataSizeEstimator.bytes(before);
+    long grownBytes = sameConfig ? 0 : sizeOf(after) - sizeOf(before);
     return new CatalogLookup(
         newNames,
         busy.with(name, after != null && after.hasPendingWork() ? after : null),
@@ -115,9 +116,36 @@ record CatalogLookup(
 
   private CatalogLookup withEntry(
       String key, @Nullable String before, @Nullable String after, Set<PeerId> newListeners) {
-    long grownBytes =
-        UserMetadataSizeEstimator.bytes(key, after) - UserMetadataSizeEstimator.bytes(key, before);
+    long grownBytes = sizeOf(key, after) - sizeOf(key, before);
     return new CatalogLookup(
         names, busy, hosts, aliases, newListeners, userMetadataBytes + grownBytes);
+  }
+
+  /**
+   * Returns the size of an alias or a cluster metadata key; 0 for a null value, or a key of {@link
+   * VolumeRules}.
+   */
+  private static long sizeOf(String name, @Nullable String value) {
+    return value == null || VolumeRules.isOwn(name) ? 0 : sizeOfValue(name) + sizeOfValue(value);
+  }
+
+  /** Returns the size of a collection's metadata; 0 if the entry is null. */
+  private static long sizeOf(@Nullable CollectionEntry entry) {
+    var metadata = entry == null ? null : entry.config().metadata();
+    return metadata == null ? 0 : sizeOfValue(metadata);
+  }
+
+  private static long sizeOfValue(@Nullable Object value) {
+    return VALUE_BYTES
+        + switch (value) {
+          case String text -> text.length();
+          case List<?> list -> list.stream().mapToLong(CatalogLookup::sizeOfValue).sum();
+          case Map<?, ?> map ->
+              map.entrySet().stream()
+                  .mapToLong(
+                      member -> sizeOfValue(member.getKey()) + sizeOfValue(member.getValue()))
+                  .sum();
+          case null, default -> 0;
+        };
   }
 }

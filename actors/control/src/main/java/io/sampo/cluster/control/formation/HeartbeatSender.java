@@ -1,18 +1,14 @@
 package io.sampo.cluster.control.formation;
 
-import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this peer's heartbeats and receives those of the others. Sending uses a dedicated
- * high-priority thread, so that heartbeats continue under load.
+ * Sends this peer's heartbeats on a dedicated high-priority thread, so that they continue under
+ * load.
  */
 public final class HeartbeatSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
@@ -26,25 +22,9 @@ public final class HeartbeatSender implements AutoCloseable {
   private final Semaphore earlyRequests = new Semaphore(0);
   private final Thread thread;
 
-  /**
-   * Starts sending and receiving heartbeats.
-   *
-   * @param beat sends one round of heartbeats
-   */
-  public static HeartbeatSender start(
-      PeerNetwork network,
-      HeartbeatExchange exchange,
-      Runnable beat,
-      InstantSource clock,
-      LongSupplier nanoTime) {
-    network.onMessage(
-        PeerRpcService.HEARTBEAT,
-        body -> exchange.receive(body, nanoTime.getAsLong(), clock.millis()));
-    return new HeartbeatSender(beat);
-  }
-
+  /** Starts sending; {@code beat} sends one round of heartbeats. */
   @SuppressWarnings("ThreadPriorityCheck") // heartbeats must continue while all cores are busy
-  private HeartbeatSender(Runnable beat) {
+  public HeartbeatSender(Runnable beat) {
     thread =
         Thread.ofPlatform()
             .daemon()
