@@ -3,15 +3,11 @@ package io.sampo.shard.hosting;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.residency.ReplicaSummary;
-import io.sampo.shard.residency.SettingsHash;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.segment.VectorIndexPolicy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

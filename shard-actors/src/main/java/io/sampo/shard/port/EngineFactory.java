@@ -1,7 +1,6 @@
 package io.sampo.shard.port;
 
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;

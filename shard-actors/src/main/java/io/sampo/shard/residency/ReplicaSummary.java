@@ -143,7 +143,9 @@ public record ReplicaSummary(
       return Optional.empty();
     }
     byte format = in.int8();
-    if (format < FORMAT_WITHOUT_TOMBSTONES || format > FORMAT || !in.uuid().equals(id.collection())) {
+    if (format < FORMAT_WITHOUT_TOMBSTONES
+        || format > FORMAT
+        || !in.uuid().equals(id.collection())) {
       return Optional.empty();
     }
     long incarnation = in.int64();

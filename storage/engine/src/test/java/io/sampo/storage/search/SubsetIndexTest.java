@@ -7,6 +7,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
@@ -85,7 +86,7 @@ class SubsetIndexTest {
               .toList();
       var expected = direction == OrderBy.Direction.ASC ? ascending : ascending.reversed();
       var view = rig.engine().view();
-      var before = view.usage().usage();
+      var before = view.usage().total(Counter.PAYLOAD_IO_READ);
       for (int limit : List.of(1, 2, 3, 4, 10)) {
         assertThat(
                 view.ordered(
@@ -98,7 +99,9 @@ class SubsetIndexTest {
             .extracting(PointRecord::id)
             .isEqualTo(expected.stream().limit(limit).toList());
       }
-      assertThat(view.usage().usage()).as("payloads are read").isNotEqualTo(before);
+      assertThat(view.usage().total(Counter.PAYLOAD_IO_READ))
+          .as("payloads are read")
+          .isNotEqualTo(before);
     }
   }
 

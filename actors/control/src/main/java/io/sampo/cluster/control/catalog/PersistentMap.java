@@ -296,7 +296,7 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> {
     };
   }
 
-  K lastKey() {
+  public K lastKey() {
     return nodeAt(root, size() - 1).key;
   }
 

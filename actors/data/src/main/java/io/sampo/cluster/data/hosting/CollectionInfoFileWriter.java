@@ -121,7 +121,7 @@ public final class CollectionInfoFileWriter {
   private List<ShardId> affectedShards(CollectionChange change) {
     var shards = change.shards();
     var all = change.entry().shards();
-    return shards.isEmpty() && !all.isEmpty() ? List.of(new ShardId(all.firstKey())) : shards;
+    return shards.isEmpty() && !all.isEmpty() ? List.of(new ShardId(all.lastKey())) : shards;
   }
 
   private synchronized void write() {

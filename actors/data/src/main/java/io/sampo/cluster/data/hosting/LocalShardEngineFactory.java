@@ -6,7 +6,6 @@ import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.LinkLender;
