@@ -26,6 +26,13 @@ public final class ErrorTextTruncator {
         + text.substring(codePointStart(text, text.length() - retained + 1));
   }
 
+  /** Returns at most {@code maxChars} of the text, followed by dots if there is more. */
+  public static String start(String text, int maxChars) {
+    return text.length() <= maxChars
+        ? text
+        : text.substring(0, codePointStart(text, maxChars)) + "...";
+  }
+
   /** Joins the first {@code max} items with commas, and summarizes the rest as "and N more". */
   public static String list(List<?> items, int max) {
     var first = items.stream().limit(max).map(Object::toString).collect(Collectors.joining(", "));

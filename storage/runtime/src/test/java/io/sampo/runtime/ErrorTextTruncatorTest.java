@@ -13,6 +13,13 @@ class ErrorTextTruncatorTest {
     assertThat(ErrorTextTruncator.abbreviate("é".repeat(50), 100)).isEqualTo("é".repeat(50));
   }
 
+  @Test
+  void theStartOfATextEndsWithAWholeCharacter() {
+    assertThat(ErrorTextTruncator.start("a😀", 3)).isEqualTo("a😀");
+    assertThat(ErrorTextTruncator.start("a😀b", 3)).isEqualTo("a😀...");
+    assertThat(ErrorTextTruncator.start("a😀b", 2)).isEqualTo("a...");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"a", "é", "語", "😀"})
   void longTextKeepsBothEndsAndWholeCharacters(String letter) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.access;
 
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.IpNetwork;
 import java.net.InetAddress;
 import java.util.List;
@@ -146,7 +147,7 @@ public final class WebPagePolicy {
   }
 
   private static String abbreviate(String text) {
-    return text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS));
+    return ErrorTextTruncator.start(text, MAX_SHOWN_CHARS);
   }
 
   private static String refusal(String what, String origin) {

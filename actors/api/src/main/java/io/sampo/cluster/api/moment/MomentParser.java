@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.moment;
 
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.model.RejectedException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -65,7 +66,7 @@ public final class MomentParser {
    */
   public static Moment parse(String typed, Instant now, ZoneId local) {
     if (typed.length() > MAX_CHARS) {
-      throw invalid(typed.substring(0, MAX_CHARS) + "...", "it is too long");
+      throw invalid(ErrorTextTruncator.start(typed, MAX_CHARS), "it is too long");
     }
     var text = typed.toLowerCase(Locale.ROOT).replaceAll("[\\h\\v]+", " ").strip();
     try {

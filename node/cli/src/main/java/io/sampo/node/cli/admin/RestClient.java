@@ -306,7 +306,7 @@ public final class RestClient implements AutoCloseable {
         .formatted(
             response.uri(),
             response.statusCode(),
-            text.substring(0, Math.min(text.length(), MAX_QUOTED_CHARS)));
+            ErrorTextTruncator.start(text, MAX_QUOTED_CHARS));
   }
 
   @Override

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.payload.Payloads;
@@ -245,8 +246,7 @@ public final class JsonValues {
   public static String quote(@Nullable Object value) {
     var text =
         value instanceof String || value instanceof Number ? value.toString() : toText(value);
-    var start =
-        text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text;
+    var start = ErrorTextTruncator.start(text, MAX_QUOTED_CHARS);
     return value instanceof String ? "'" + start + "'" : start;
   }
 }

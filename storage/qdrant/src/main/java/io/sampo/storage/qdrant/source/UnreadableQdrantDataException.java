@@ -1,5 +1,6 @@
 package io.sampo.storage.qdrant.source;
 
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +63,7 @@ public final class UnreadableQdrantDataException extends RuntimeException {
   }
 
   private static String printable(String text) {
-    var shown =
-        text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text;
+    var shown = ErrorTextTruncator.start(text, MAX_QUOTED_CHARS);
     return shown.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
   }
 }
