@@ -49,7 +49,7 @@ final class ControlPlaneWiring {
                 others.view::mustNotCoordinate,
                 () -> belongsInControlCluster() && others.view.allows(PeerUse.JOIN, parts.self()),
                 settings.scheduler(),
-                settings.metrics().controlPlaneRestarts::increment));
+                settings.metrics()::controlPlaneRestarted));
     var relay =
         new RelayingCoordinatorClient(
             others.controlCalls, this::coordinate, controlPlane::isIn, controlPlane::relayPeer);

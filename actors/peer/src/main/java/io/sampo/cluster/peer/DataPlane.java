@@ -291,7 +291,7 @@ final class DataPlane {
             services.peers(),
             registry,
             client,
-            settings.metrics().differences::increment,
+            settings.metrics()::foundDifference,
             settings.scheduler(),
             executors.gathers()));
   }
@@ -332,7 +332,7 @@ final class DataPlane {
             registry,
             services.peers(),
             this::now,
-            settings.metrics().expiredPoints::increment,
+            settings.metrics()::deletedExpired,
             settings.scheduler(),
             executors.chores()));
   }

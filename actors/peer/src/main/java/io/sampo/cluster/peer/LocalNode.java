@@ -73,7 +73,7 @@ public final class LocalNode {
             settings.get(StorageKeys.SEARCH_THREADS),
             settings.backgroundThreads(),
             settings.buildThreads(),
-            settings.metrics().readWaits::record);
+            settings.metrics()::readWaited);
     settings.metrics().watch(executors, settings.memory());
     var node =
         MetadataBootstrap.start(

@@ -23,17 +23,16 @@ public final class NodeMetrics {
   final RaftMetrics raft;
   final TransferMetrics transfers;
   final Function<String, InferenceMetrics> inference;
-  final Counter controlPlaneRestarts;
-  final Counter differences;
-  final Counter expiredPoints;
-  final Timer readWaits;
+  private final Counter controlPlaneRestarts;
+  private final Counter differences;
+  private final Counter expiredPoints;
   private final Gauge readsQueued;
   private final Gauge readsRunning;
   private final Gauge replicasOpen;
   private final Gauge replicasClosed;
   private final Counter replicaClosings;
   private final Counter readsRejected;
-
+  private final Timer readWaits;
   private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
   private long reportedClosings;
 
@@ -83,6 +82,22 @@ public final class NodeMetrics {
 
   private Gauge gauge(String name, String description) {
     return kamon.gauge(name, description).withoutTags();
+  }
+
+  void controlPlaneRestarted() {
+    controlPlaneRestarts.increment();
+  }
+
+  void foundDifference() {
+    differences.increment();
+  }
+
+  void deletedExpired(long points) {
+    expiredPoints.increment(points);
+  }
+
+  void readWaited(long nanos) {
+    readWaits.record(nanos);
   }
 
   void watch(NodeExecutors threads, MemoryBudget budget) {

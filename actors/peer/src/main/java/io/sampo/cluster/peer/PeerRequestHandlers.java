@@ -89,7 +89,7 @@ record PeerRequestHandlers(
                 (peer, id, deadline) ->
                     others.view(peer, id).read(new ShardReadRequest.ComputeDigest(), deadline),
                 new ReplicaDivergenceReporter(
-                    parts.self(), issues, settings.metrics().differences::increment),
+                    parts.self(), issues, settings.metrics()::foundDifference),
                 settings.scheduler(),
                 gathers))
         .start();

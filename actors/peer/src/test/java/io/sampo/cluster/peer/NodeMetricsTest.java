@@ -15,7 +15,7 @@ class NodeMetricsTest {
   void readsThatWaitAndRunAreCountedWhenAsked() throws InterruptedException {
     var executors =
         NodeExecutors.start(
-            Runtime.getRuntime().availableProcessors(), 1, 1, 1, metrics.readWaits::record);
+            Runtime.getRuntime().availableProcessors(), 1, 1, 1, metrics::readWaited);
     var begun = new CountDownLatch(1);
     var end = new CountDownLatch(1);
     try {
@@ -57,7 +57,7 @@ class NodeMetricsTest {
 
   @Test
   void controlPlanesThatAreRestartedEmptyAreCounted() {
-    metrics.controlPlaneRestarts.increment();
+    metrics.controlPlaneRestarted();
     assertThat(instruments.counted("sampo_control_plane_restarts_total")).isEqualTo(1);
   }
 }
