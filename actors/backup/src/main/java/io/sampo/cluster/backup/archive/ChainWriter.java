@@ -10,6 +10,7 @@ import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.Origin;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
@@ -219,10 +220,24 @@ final class ChainWriter {
     for (var chunk : chunks) {
       if (chunk.name().completeMillis() >= previousMillis
           && chunk.name().has(ChunkName.OPERATIONS)) {
-        context.chunks().read(chunk).sections().forEach(dates::recall);
+        recall(chunk, dates);
       }
     }
     newest = dates.newest();
+  }
+
+  /**
+   * Reads a chunk's dates, unless it exceeds this peer's memory. Such a chunk is intact, and ending
+   * the chain would lose far more than the order of a few writes under skewed clocks.
+   */
+  private void recall(StoredChunk chunk, OperationDates dates) {
+    try {
+      context.chunks().read(chunk).sections().forEach(dates::recall);
+    } catch (RejectedException e) {
+      if (!(e.rejection() instanceof Rejection.TooLarge)) {
+        throw e;
+      }
+    }
   }
 
   /** Takes the definitions from a copy of the log from now on. */

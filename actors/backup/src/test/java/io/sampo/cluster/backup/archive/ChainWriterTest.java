@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class ChainWriterTest {
   private long errorMillis;
 
   private int writers;
+  private MemoryBudget memory = MemoryBudget.unlimited();
 
   /** A peer that archives, with its own view of the operations. */
   private final class Peer implements OperationFeed {
@@ -193,8 +195,7 @@ class ChainWriterTest {
   }
 
   private ArchiveRepository repository() {
-    return new ArchiveRepository(
-        FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> Long.MAX_VALUE);
+    return new ArchiveRepository(FolderSnapshotStore.open(folder), memory, () -> Long.MAX_VALUE);
   }
 
   private ReplayPlan plan(long baseChunk, CollectionEntry base, long atMillis) {
@@ -316,6 +317,22 @@ class ChainWriterTest {
 
     assertThat(writesAt(4999)).doesNotContain(stampOf(fast), stampOf(following));
     assertThat(writesAt(5000)).contains(stampOf(fast), stampOf(following));
+  }
+
+  @Test
+  void aSuccessorContinuesAfterAChunkThatExceedsItsMemory() {
+    var first = new Peer(1, PLAIN);
+    var ids = LongStream.range(0, 500_000).mapToObj(PointId::num).toList();
+    var large = first.log(LOG, 1500, new UpdateOperation.DeletePoints(ids));
+    first.round(2000, true);
+    memory = new MemoryBudget(1 << 20, Duration.ZERO);
+
+    var successor = new Peer(2, PLAIN);
+
+    assertThat(successor.writer.lastChunk()).isEqualTo(first.writer.lastChunk());
+    var following = successor.log(LOG, 2500, WRITE);
+    successor.round(3000, true);
+    assertThat(writesAt(3000)).containsExactly(stampOf(large), stampOf(following));
   }
 
   @Test
