@@ -3,6 +3,7 @@ package io.sampo.http.json.request;
 import static io.sampo.http.json.JsonValueConverters.union;
 
 import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.JsonPath;
@@ -34,6 +35,9 @@ final class PayloadVectorSelectorReader {
             return new PayloadSelector.Include(paths(value));
           }
           var fields = JsonObjectAccessor.of(value, "PayloadSelector");
+          if (fields.has("include") && fields.has("exclude")) {
+            throw JsonFormatException.definite("`include` and `exclude` cannot be combined");
+          }
           return fields.has("include")
               ? new PayloadSelector.Include(
                   fields.only("include").required("include", PayloadVectorSelectorReader::paths))

@@ -243,6 +243,12 @@ class QueryReaderTest {
   }
 
   @Test
+  void includeBesideExcludeIsAContradiction() {
+    assertThatThrownBy(() -> query("{\"with_payload\":{\"include\":[],\"exclude\":[]}}"))
+        .hasMessageContaining("`include` and `exclude` cannot be combined");
+  }
+
+  @Test
   void limitsBeyondAnIntAreCut() {
     assertThat(query("{\"limit\":18446744073709551615}").limit()).isEqualTo(Integer.MAX_VALUE);
   }
