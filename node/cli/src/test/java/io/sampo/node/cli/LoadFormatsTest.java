@@ -205,6 +205,15 @@ class LoadFormatsTest {
     assertPoints(load(content, options).assertExit(0, warning), "payload", payloads);
   }
 
+  @Test
+  void aTypedColumnWithSomeListsIsJson() throws Exception {
+    var run = load("{\"n\": 1, \"tag\": \"a\"}\n{\"n\": [2, 3], \"tag\": [\"b\"]}", "");
+
+    assertPoints(run, "payload", "[{'n': 1, 'tag': 'a'}, {'n': [2, 3], 'tag': ['b']}]");
+    assertThat(run.json().path("columns").findValuesAsText("type")).endsWith("json", "json");
+    assertThat(run.err()).doesNotContain("stays text");
+  }
+
   static Stream<Arguments> errors() {
     return Stream.of(
         arguments(

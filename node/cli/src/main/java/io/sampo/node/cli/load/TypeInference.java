@@ -113,12 +113,14 @@ final class TypeInference {
 
   private ColumnType inferFromValues(String name) {
     var column = survey.profile(name);
+    // Typed values keep their types, so only cells that are mixed with lists become text.
+    boolean hasStructures = column.delimiter() == 0 && column.count(ValueKind.JSON) > 0;
     var kind =
         KINDS.entrySet().stream()
             .filter(entry -> column.isAll(entry.getValue()))
             .map(Map.Entry::getKey)
             .findFirst()
-            .orElse(Kind.TEXT);
+            .orElse(hasStructures ? Kind.JSON : Kind.TEXT);
     var type = kind == Kind.FLOAT ? inferNumber(name) : ColumnType.inferred(kind);
     if (kind == Kind.TEXT) {
       explainText(name);
