@@ -107,7 +107,7 @@ final class ClusterHealthRules {
                     .formatted(
                         archive.collection(),
                         archive.error() == null ? "" : ": " + archive.error()),
-                "Check the backup store, and that every shard has an active replica"))
+                "Check the archiving peer, the backup store, and that every shard has an active replica"))
         : Optional.empty();
   }
 
