@@ -227,8 +227,8 @@ final class ChainWriter {
   }
 
   /**
-   * Reads a chunk's dates, unless it exceeds this peer's memory. Such a chunk is intact, and ending
-   * the chain would lose far more than the order of a few writes under skewed clocks.
+   * Reads a chunk's dates, unless it exceeds this peer's memory. That is no sign of damage, and
+   * ending the chain would lose far more than the order of a few writes under skewed clocks.
    */
   private void recall(StoredChunk chunk, OperationDates dates) {
     try {
