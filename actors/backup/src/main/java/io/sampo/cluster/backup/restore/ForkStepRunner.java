@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fills some shards of a fork on all their peers. A replica that fails is left to recovery, as long
@@ -35,6 +37,8 @@ import java.util.stream.Stream;
  */
 record ForkStepRunner(
     Catalog catalog, PeerTasks tasks, CollectionEntry entry, RestoreEntry restore) {
+  private static final Logger LOG = LoggerFactory.getLogger(ForkStepRunner.class);
+
   /** Bounds the replicas that a peer pins at once, and the work that a crash repeats. */
   private static final int SHARDS_PER_STEP = 32;
 
@@ -116,6 +120,9 @@ record ForkStepRunner(
       }
       left.put(shard, without(peers, failed.keySet()));
     });
+    if (!errors.isEmpty()) {
+      LOG.warn("Replicas of {} are left to recovery, by shard and peer: {}", entry.name(), errors);
+    }
     return left;
   }
 

@@ -31,9 +31,13 @@ public final class Catalog {
   private final Scheduler scheduler;
   private volatile CatalogState state;
 
+  /** The index of the last state that all listeners have received. It trails that of the state. */
+  private volatile long notifiedIndex;
+
   public Catalog(CatalogState state, Scheduler scheduler) {
     this.state = state;
     this.scheduler = scheduler;
+    notifiedIndex = state.index();
   }
 
   public CatalogState state() {
@@ -86,6 +90,7 @@ public final class Catalog {
         MetadataListenerNotifier.notifyEach(collectionListeners, next);
       }
       MetadataListenerNotifier.notifyEach(listeners, next);
+      notifiedIndex = next.index();
       waiting
           .headMap(next.index(), true)
           .values()
@@ -124,13 +129,17 @@ public final class Catalog {
     return scheduler.within(limit, met).whenComplete((_, _) -> listeners.remove(listener));
   }
 
-  /** Completes when the catalog reaches {@code index}, or fails with a {@code TimeoutException}. */
+  /**
+   * Completes when the listeners have received the state at {@code index}, or fails with a {@code
+   * TimeoutException}. The caller can then use what they derive from it, such as the local
+   * replicas.
+   */
   public CompletionStage<Void> await(long index, Duration limit) {
-    if (state.index() >= index) {
+    if (notifiedIndex >= index) {
       return CompletableFuture.completedFuture(null);
     }
     var waiter = waiting.computeIfAbsent(index, _ -> new CompletableFuture<>());
-    if (state.index() >= index) {
+    if (notifiedIndex >= index) {
       waiter.complete(null);
       waiting.remove(index, waiter);
     }

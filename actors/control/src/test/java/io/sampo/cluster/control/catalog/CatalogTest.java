@@ -6,6 +6,8 @@ import io.sampo.cluster.control.job.ManualScheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,22 @@ class CatalogTest {
   private static Rejection errorOf(Catalog catalog, CollectionEntry entry, Rejection error) {
     var response = catalog.unlessDeleted("alias", entry, () -> RejectedException.failed(error));
     return ((RejectedException) response.toCompletableFuture().exceptionNow()).rejection();
+  }
+
+  @Test
+  void aWaitForAnIndexEndsOnlyAfterTheListenersHaveItsState() {
+    var next = CatalogFixtures.withShards(1);
+    var waits = new ArrayList<CompletionStage<Void>>();
+    var endedEarly = new ArrayList<Boolean>();
+    catalog.listenToCollections(_ -> waits.add(catalog.await(next.index(), LIMIT)));
+    catalog.listen(_ -> endedEarly.add(waits.getFirst().toCompletableFuture().isDone()));
+
+    catalog.publish(next);
+
+    assertThat(endedEarly).containsExactly(false);
+    scheduler.run(1);
+    assertThat(waits.getFirst()).isCompleted();
+    assertThat(catalog.await(next.index(), LIMIT)).isCompleted();
   }
 
   @Test
