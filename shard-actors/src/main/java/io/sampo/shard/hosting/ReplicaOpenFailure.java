@@ -2,6 +2,7 @@ package io.sampo.shard.hosting;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
 import java.util.Objects;
 
 /** Why a replica's files cannot be opened or its WAL cannot be replayed. */
@@ -25,8 +26,8 @@ record ReplicaOpenFailure(Throwable cause) {
 
   /** Returns the cause as one line. */
   String reason() {
-    return Objects.requireNonNullElse(cause.getMessage(), cause.toString())
-        .replaceAll("\\R\\s*", " ");
+    var text = cause instanceof RejectedException e ? e.rejection().what() : cause.getMessage();
+    return Objects.requireNonNullElse(text, cause.toString()).replaceAll("\\R\\s*", " ");
   }
 
   /** Returns the message for clients, the log and {@code /issues}. */

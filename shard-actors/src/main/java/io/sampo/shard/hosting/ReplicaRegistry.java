@@ -16,6 +16,7 @@ import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.shard.wal.WalDeltaReader;
 import io.sampo.shard.wal.WriteBackpressure;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.segment.ShardHeapOverhead;
@@ -208,7 +209,7 @@ public final class ReplicaRegistry {
 
   /** Returns the failure of a replica that {@linkplain #isSuperseded is superseded}. */
   RuntimeException superseded(ReplicaId id) {
-    return new IllegalStateException(supersededReason(id));
+    return RejectedException.shardUnavailable(supersededReason(id));
   }
 
   private String supersededReason(ReplicaId id) {

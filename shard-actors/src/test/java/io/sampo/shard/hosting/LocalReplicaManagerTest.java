@@ -852,6 +852,21 @@ class LocalReplicaManagerTest {
   }
 
   @Test
+  void aReplicaThatIsOutdatedWhileItTakesFilesIsUnavailableAndNoInternalError() {
+    await(wantIn(ReplicaState.DEAD));
+    registry.requireIncarnations(Map.of(ID, 1L));
+
+    assertThat(adopt())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .havingRootCause()
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            e -> assertThat(e.rejection()).isInstanceOf(Rejection.ShardUnavailable.class))
+        .withMessageContaining("predates a restore");
+  }
+
+  @Test
   void damagedFilesStayUntilTheSourceOfTheirRecoveryResponds() {
     var checks = new CopyOnWriteArrayList<CompletableFuture<Boolean>>();
     isReplaceable =
