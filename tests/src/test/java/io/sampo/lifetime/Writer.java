@@ -149,8 +149,10 @@ final class Writer {
     foreignKeys.clear();
   }
 
+  /** Notes the deletion of a shard key. The shared key has served the tenants without their own. */
   void forgetKeysOf(String shardKey) {
-    keyed.removeIf(write -> write.shardKey().equals(shardKey));
+    var served = shardKey.equals(Keys.SHARED) ? Keys.TENANTS : List.<String>of();
+    keyed.removeIf(write -> write.shardKey().equals(shardKey) || served.contains(write.shardKey()));
   }
 
   private String newKey() {
