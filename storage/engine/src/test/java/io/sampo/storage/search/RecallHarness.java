@@ -25,6 +25,7 @@ import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -249,13 +250,7 @@ public final class RecallHarness implements AutoCloseable {
     long hits = 0;
     for (int i = 0; i < queries.size(); i++) {
       var scores = truth[i];
-      var sorted =
-          IntStream.range(0, scores.length)
-              .filter(matches)
-              .mapToDouble(id -> scores[id])
-              .sorted()
-              .toArray();
-      double last = sorted[sorted.length - LIMIT];
+      double last = lastOfTop(scores, matches);
       hits +=
           search.apply(value(queries.get(i))).stream()
               .mapToInt(RecallHarness::number)
@@ -265,6 +260,19 @@ public final class RecallHarness implements AutoCloseable {
               .count();
     }
     return hits / (double) (queries.size() * LIMIT);
+  }
+
+  /** Returns the worst score of a perfect result. Sorting all would cost more than the search. */
+  private static double lastOfTop(double[] scores, IntPredicate matches) {
+    var top = new double[LIMIT];
+    Arrays.fill(top, Double.NEGATIVE_INFINITY);
+    for (int id = 0; id < scores.length; id++) {
+      if (scores[id] > top[0] && matches.test(id)) {
+        top[0] = scores[id];
+        Arrays.sort(top);
+      }
+    }
+    return top[0];
   }
 
   static int number(PointId id) {
