@@ -3,6 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.harness.Patience;
+import io.sampo.harness.Waits;
 import io.sampo.peers.ClusterTestBase;
 import io.sampo.peers.Peer;
 import java.time.Duration;
@@ -27,6 +28,7 @@ class ManyKeysClusterTest extends ClusterTestBase {
   private static final Duration LIMIT = Duration.ofMinutes(20);
   private static final Patience PATIENCE = Patience.alert(LIMIT);
   private static final String COLLECTION = "/collections/tenants";
+  private static final String PATIENT = "timeout=" + Waits.LIMIT.toSeconds();
 
   @Test
   void returningPeerCatchesUpWithoutFailingARequest() {
@@ -40,10 +42,10 @@ class ManyKeysClusterTest extends ClusterTestBase {
         () -> absent.get("/metrics").toString().contains("sampo_replicas_open 0"));
     absent.terminate();
 
-    first.call("DELETE", COLLECTION + "/vectors/image?wait=false", "");
+    first.call("DELETE", COLLECTION + "/vectors/image?wait=false&" + PATIENT, "");
     first.call(
         "PUT",
-        COLLECTION + "/index?wait=false",
+        COLLECTION + "/index?wait=false&" + PATIENT,
         "{'field_name': 'rank', 'field_schema': 'integer'}");
     absent.launch();
     absent.process().awaitReady(LIMIT);
@@ -80,7 +82,7 @@ class ManyKeysClusterTest extends ClusterTestBase {
   private static void create(Peer peer, int key) {
     peer.call(
         "PUT",
-        COLLECTION + "/shards",
+        COLLECTION + "/shards?" + PATIENT,
         "{'shard_key': %d, 'replication_factor': 2, 'initial_state': 'Active'}".formatted(key));
     if (key % USED_EVERY == 0) {
       peer.upsert(
