@@ -1,6 +1,7 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
@@ -168,6 +169,7 @@ final class LinkDriver implements ClaimedJob.Worker {
   }
 
   private void mirror(StandbyLink link) {
+    var before = site.state();
     // After an error, ask for a full listing: the remote may have been rolled back meanwhile, and
     // have reached the same catalog index by other changes.
     var known = error == null ? listing : null;
@@ -192,7 +194,7 @@ final class LinkDriver implements ClaimedJob.Worker {
     var earlier = known == null ? Map.<String, Listing.Item>of() : known.byName();
     for (var source : sources.values()) {
       if (ownLink().equals(Optional.of(link))) {
-        assign(roles, source, earlier.get(source.name()))
+        assign(roles, source, earlier.get(source.name()), before)
             .ifPresentOrElse(
                 obstacle -> obstacles.put(source.name(), obstacle),
                 () -> obstacles.remove(source.name()));
@@ -203,7 +205,10 @@ final class LinkDriver implements ClaimedJob.Worker {
   }
 
   private Optional<Obstacle> assign(
-      RoleAssigner roles, Listing.Item source, Listing.@Nullable Item earlier) {
+      RoleAssigner roles,
+      Listing.Item source,
+      Listing.@Nullable Item earlier,
+      CatalogState before) {
     Optional<Obstacle> obstacle = Optional.empty();
     try {
       // Have the source retain its operations before a follower takes its first cursor. If the API
@@ -219,7 +224,7 @@ final class LinkDriver implements ClaimedJob.Worker {
       // Copy the keys' numbers of replicas only if two listings agree. Just after the source's
       // replication factor is lowered, one listing can show extra replicas for every key.
       if (earlier != null && Objects.equals(earlier.keys(), source.keys())) {
-        roles.mirrorReplicas(source);
+        roles.mirrorReplicas(source, before);
       }
       return obstacle;
     } catch (RejectedException e) {

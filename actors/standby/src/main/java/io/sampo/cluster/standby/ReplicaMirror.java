@@ -9,6 +9,7 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.ShardKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the shard keys that have fewer replicas than on the source, although this cluster has the
- * peers for more. Pure.
+ * peers for more. A key that follows the source's replication factor needs this cluster's. Pure.
  */
 record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
   /**
@@ -30,7 +31,7 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
 
   /** Reports only the first such key, so that thousands of them make one difference. */
   Optional<Difference> difference() {
-    return shortages()
+    return shortages(0)
         .findFirst()
         .map(found ->
             new Difference(
@@ -56,7 +57,7 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
       return Optional.empty();
     }
     var targets = new HashMap<ReplicaId, Integer>();
-    for (var shortage : shortages().toList()) {
+    for (var shortage : shortages(entry.config().params().replicationFactor()).toList()) {
       int wanted = Math.min(shortage.source(), peers);
       for (var shard : shortage.key().shardIds()) {
         if (entry.replicas(shard).size() < wanted && targets.size() < MAX_ORDERED_SHARDS) {
@@ -73,13 +74,17 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
     return targets.values().stream().allMatch(replicas -> replicas <= peers);
   }
 
-  private Stream<Shortage> shortages() {
-    return source.keys().stream()
-        .flatMap(key ->
-            entry.key(key.key()).stream()
-                .map(own ->
-                    new Shortage(
-                        own, replicas(own), Objects.requireNonNullElse(key.replicas(), 0))))
+  /**
+   * Returns the keys with too few replicas, if those that the source does not list need so many.
+   */
+  private Stream<Shortage> shortages(int ofUnlisted) {
+    var listed = new HashMap<ShardKey, Integer>();
+    source
+        .keys()
+        .forEach(key -> listed.put(key.key(), Objects.requireNonNullElse(key.replicas(), 0)));
+    return entry.keys().stream()
+        .filter(own -> ofUnlisted > 1 || listed.containsKey(own.key()))
+        .map(own -> new Shortage(own, replicas(own), listed.getOrDefault(own.key(), ofUnlisted)))
         .filter(found -> found.own() < Math.min(found.source(), peers));
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -192,12 +193,12 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     site.commitAll(link, new AliasMirror(site.state(), link, listing).commands());
   }
 
-  void mirrorReplicas(Listing.Item source) {
-    var state = site.state();
+  /** Takes the keys from the catalog {@code before} the listing, which may not know newer ones. */
+  void mirrorReplicas(Listing.Item source, CatalogState before) {
     int peers = site.membership().candidates(PeerUse.CALL).size();
-    Optional.ofNullable(state.collections().get(source.name()))
+    Optional.ofNullable(before.collections().get(source.name()))
         .map(entry -> new ReplicaMirror(entry, source, peers))
-        .flatMap(replicas -> replicas.command(state))
+        .flatMap(replicas -> replicas.command(site.state()))
         .ifPresent(command -> site.commit(link, command));
   }
 

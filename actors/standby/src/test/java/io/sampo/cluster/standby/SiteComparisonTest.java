@@ -18,6 +18,7 @@ import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.standby.remote.Definition;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.ShardingMethod;
 import java.util.List;
 import java.util.Map;
@@ -251,6 +252,27 @@ class SiteComparisonTest {
     assertThat(BalancerState.of(west.state.keys()).orders().values())
         .containsExactly(Map.of(entry.replica(entry.shardIds().getFirst()), 3));
     assertThat(addReplicas(3)).isEmpty();
+  }
+
+  @Test
+  void aKeyThatGrowsToTheSourcesFactorGetsTheStandbysFactor() {
+    copy("c");
+    var one = ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1)));
+    var two = ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2)));
+    east.apply(factor(3), two);
+    west.apply(factor(3), one);
+    assertThat(addReplicas(3)).as("below the source's factor").isEmpty();
+
+    east.apply(factor(2));
+    west.apply(addReplicas(3).orElseThrow());
+
+    var entry = west.entry("c");
+    assertThat(BalancerState.of(west.state.keys()).orders().values())
+        .contains(Map.of(entry.replica(entry.shardIds().getFirst()), 3));
+  }
+
+  private static CatalogCommand factor(int replicas) {
+    return new CatalogCommand.UpdateCollection("c", CollectionDiff.ofReplicationFactor(replicas));
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.sampo.cluster.control.membership.BalancerState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -39,7 +40,8 @@ public record Listing(
    * @param follows the id of the collection of which it is a read-only copy
    * @param promotedFrom the id of the collection of which it was a copy until the last promotion or
    *     switchover
-   * @param keys the shard keys with more replicas than the replication factor
+   * @param keys the shard keys that do not follow the replication factor, each with the replicas
+   *     that its copy needs
    */
   public record Item(
       String name,
@@ -72,7 +74,7 @@ public record Listing(
               entry.config().settings().changeRetention().isPresent(),
               sourceIn(role, link.map(StandbyLink::id)),
               sourceIn(role, promotion.map(Promotion::link)),
-              keysAboveFactor(entry, balancer)));
+              keysOffFactor(entry, balancer)));
     }
     return new Listing(
         state.index(),
@@ -91,19 +93,26 @@ public record Listing(
   }
 
   /**
-   * Returns the shard keys with more replicas than the replication factor. A key whose replicas the
-   * balancer is changing is left out, because it may have more than it will keep.
+   * Returns the shard keys with more or fewer replicas than the replication factor. Extra replicas
+   * do not count while the balancer changes them, because they may not stay. A key with too few
+   * asks for one, because it may only be on its way to a factor that the standby does not share.
    */
-  private static List<ShardKeyProperties> keysAboveFactor(
+  private static List<ShardKeyProperties> keysOffFactor(
       CollectionEntry entry, BalancerState balancer) {
     int factor = entry.config().params().replicationFactor();
-    return entry.keys().stream()
-        .filter(key ->
-            key.shardIds().stream()
-                .allMatch(shard -> balancer.replicaTarget(entry.replica(shard)).isEmpty()))
-        .map(key -> ShardKeyProperties.of(entry, key))
-        .filter(key -> key.replicas() != null && key.replicas() > factor)
-        .toList();
+    var found = new ArrayList<ShardKeyProperties>();
+    for (var key : entry.keys()) {
+      var properties = ShardKeyProperties.of(entry, key);
+      int replicas = Objects.requireNonNullElse(properties.replicas(), factor);
+      if (replicas < factor) {
+        found.add(new ShardKeyProperties(key.key(), properties.shards(), false, 1, List.of()));
+      } else if (replicas > factor
+          && key.shardIds().stream()
+              .allMatch(shard -> balancer.replicaTarget(entry.replica(shard)).isEmpty())) {
+        found.add(properties);
+      }
+    }
+    return found;
   }
 
   public Map<String, Item> byName() {
