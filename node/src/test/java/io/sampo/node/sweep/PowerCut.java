@@ -57,12 +57,12 @@ record PowerCut(Layout layout, Change change) implements Combination {
     RESHARD("POST /collections/b/cluster", "{'start_resharding': {'shard_number': 2}}"),
 
     // The following need other peers. $holder has a replica of the collection, and $other has none.
-    REPLICATE_SHARD(
-        "POST /collections/a/cluster",
-        "{'replicate_shard': {'shard_id': 0, 'from_peer_id': $holder, 'to_peer_id': $other}}"),
     MOVE_SHARD(
         "POST /collections/a/cluster",
         "{'move_shard': {'shard_id': 0, 'from_peer_id': $holder, 'to_peer_id': $other}}"),
+    REPLICATE_SHARD(
+        "POST /collections/a/cluster",
+        "{'replicate_shard': {'shard_id': 0, 'from_peer_id': $holder, 'to_peer_id': $other}}"),
     DROP_REPLICA(
         "POST /collections/a/cluster", "{'drop_replica': {'shard_id': 0, 'peer_id': $holder}}");
 
@@ -77,7 +77,7 @@ record PowerCut(Layout layout, Change change) implements Combination {
     boolean isPossibleIn(Layout layout) {
       return switch (layout) {
         case SINGLE -> compareTo(SET_KEY) < 0;
-        case SOLE_PEER -> compareTo(REPLICATE_SHARD) < 0;
+        case SOLE_PEER -> compareTo(MOVE_SHARD) < 0;
         case THREE_PEERS -> true;
       };
     }

@@ -179,6 +179,7 @@ record PowerCutRound(PowerCut.Layout layout, List<PowerCut> combinations) implem
     var holders = overview.at("/collections/0/shards").findValuesAsText("peer_id");
     var others = overview.path("peers").findValuesAsText("peer_id");
     others.removeAll(holders);
-    return body.replace("$holder", holders.getFirst()).replace("$other", others.getFirst());
+    var withHolder = body.replace("$holder", holders.getFirst());
+    return body.contains("$other") ? withHolder.replace("$other", others.getFirst()) : withHolder;
   }
 }
