@@ -26,9 +26,10 @@ record Outage(Damage.Layout layout, Moment moment, FileCall call) implements Com
   /** A file in each shard's folder, which goes if the folder is deleted or replaced. */
   private static final String WITNESS = "witness";
 
+  /** The folder {@code salvaged} may be named as unreadable, like any other. */
   private static final Pattern BLAME =
       Pattern.compile(
-          "is damaged:|is damaged at|salvage|set aside|beyond repair|move it away|DAMAGED_FILE");
+          "is damaged:|is damaged at|salvage\\b|set aside|beyond repair|move it away|DAMAGED_FILE");
 
   private static final List<String> KEPT_FILES =
       List.of("orphans", "replaced", "salvaged", "former", "raft/damaged", "raft.damaged");

@@ -248,14 +248,21 @@ final class Trial {
             replicas == 1 || (replicas == 2 && clients.size() == 2),
             "a request fails beside an intact replica: %s",
             e.getMessage());
-        if (!site.isCluster() && !salvaged) {
-          salvaged = Salvage.runIfAdvised(clients.getFirst(), model, damages());
-          if (salvaged) {
-            clients.getFirst().call("DELETE /issues");
-          }
+        if (site.isCluster() || salvaged || !salvageIfAdvised()) {
+          patience.pauseOrThrow(new Violation("nothing repairs the damage: " + e.getMessage()));
         }
-        patience.pauseOrThrow(new Violation("nothing repairs the damage: " + e.getMessage()));
       }
+    }
+  }
+
+  /** Trials take turns, because each acknowledges the losses of all collections. */
+  private boolean salvageIfAdvised() {
+    synchronized (site) {
+      salvaged = Salvage.runIfAdvised(clients.getFirst(), model, damages());
+      if (salvaged) {
+        clients.getFirst().call("DELETE /issues");
+      }
+      return salvaged;
     }
   }
 
