@@ -61,6 +61,8 @@
     <optimizing.jvm.flags>"@${maven.multiModuleProjectDirectory}/target/jit-options"</optimizing.jvm.flags>
     <!-- Class loading then causes no full collections. Server processes still verify the bytecode that they load. -->
     <test.loading.flags>-XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.loading.flags>
+    <!-- PEM keys pass through a key store in memory, whose encryption is slow without the optimizing compiler. -->
+    <test.key.flags>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.key.flags>
     <test.os.flags/>
     <!-- Each test JVM loads and compiles the same code again. Only modules whose tests mostly wait have two. -->
     <forkCount>1</forkCount>
@@ -279,7 +281,7 @@
           <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.jvm.flags} ${test.loading.flags} ${test.os.flags} -Duser.language=en -Duser.country=US -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} ${test.loading.flags} ${test.key.flags} ${test.os.flags} -Duser.language=en -Duser.country=US -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathElements><element>${ci.directory}/resources</element></additionalClasspathElements>

@@ -8,6 +8,7 @@ import io.sampo.node.cli.terminal.Terminal;
 import io.sampo.runtime.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,33 +22,34 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "sampo",
     synopsisSubcommandLabel = "COMMAND",
     description = "Operate a running cluster. 'sampo --help' lists the options of the server.",
-    exitCodeListHeading = "%nExit codes:%n",
-    subcommands = {
-      StatusCommand.class,
-      InspectCommand.class,
-      SlowCommand.class,
-      DrainCommand.class,
-      RebalanceCommand.class,
-      ReshardCommand.class,
-      BackupCommands.class,
-      ArchiveCommand.class,
-      RestoreCommand.class,
-      ForkCommand.class,
-      PromoteReplicaCommand.class,
-      SalvageCommand.class,
-      FollowCommand.class,
-      SwitchoverCommand.class,
-      PromoteCommand.class,
-      ImportCommand.class,
-      LoadCommand.class,
-      EmbedCommand.class,
-      SearchCommand.class,
-      ExportCommand.class,
-      ChangesCommand.class,
-      TokenCommand.class,
-      CompletionCommand.class
-    })
+    exitCodeListHeading = "%nExit codes:%n")
 public final class OperatorCommands {
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          StatusCommand.class,
+          InspectCommand.class,
+          SlowCommand.class,
+          DrainCommand.class,
+          RebalanceCommand.class,
+          ReshardCommand.class,
+          BackupCommands.class,
+          ArchiveCommand.class,
+          RestoreCommand.class,
+          ForkCommand.class,
+          PromoteReplicaCommand.class,
+          SalvageCommand.class,
+          FollowCommand.class,
+          SwitchoverCommand.class,
+          PromoteCommand.class,
+          ImportCommand.class,
+          LoadCommand.class,
+          EmbedCommand.class,
+          SearchCommand.class,
+          ExportCommand.class,
+          ChangesCommand.class,
+          TokenCommand.class,
+          CompletionCommand.class);
+
   /** Width of the option column in help text, enough for the longest option. */
   private static final int OPTIONS_WIDTH = 26;
 
@@ -74,9 +76,10 @@ public final class OperatorCommands {
 
   static CommandExitCode run(String[] arguments, CommandContext context, Class<?>... more) {
     var terminal = context.terminal();
-    var root = parser(more).setOut(terminal.out()).setErr(terminal.err());
+    var words = expandHelp(arguments);
+    var root = parser(commandsFor(words, more)).setOut(terminal.out()).setErr(terminal.err());
     try {
-      var parsed = root.parseArgs(expandHelp(arguments));
+      var parsed = root.parseArgs(words);
       if (CommandLine.printHelpIfRequested(parsed)) {
         return CommandExitCode.OK;
       }
@@ -127,15 +130,26 @@ public final class OperatorCommands {
    * Returns the name and a short description of each CLI command, for the server's --help output.
    */
   public static String summary(Class<?>... more) {
-    return parser(more)
+    return parser(commandsFor(new String[0], more))
         .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
         .getHelp()
         .commandList();
   }
 
-  private static CommandLine parser(Class<?>... more) {
+  /** Returns the named command alone unless all are needed, because picocli inspects each. */
+  private static List<Class<?>> commandsFor(String[] words, Class<?>... more) {
+    var all = Stream.concat(COMMANDS.stream(), Stream.of(more)).toList();
+    var named =
+        all.stream()
+            .filter(type -> words.length > 0 && type != CompletionCommand.class)
+            .filter(type -> type.getAnnotation(Command.class).name().equals(words[0]))
+            .toList();
+    return named.isEmpty() ? all : named;
+  }
+
+  private static CommandLine parser(List<Class<?>> commands) {
     var root = new CommandLine(new OperatorCommands());
-    Stream.of(more).forEach(root::addSubcommand);
+    commands.forEach(root::addSubcommand);
     root.registerConverter(Duration.class, new DurationConverter())
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExpandAtFiles(false) // a collection's name may start with @
