@@ -213,7 +213,6 @@ public final class QueryMapper {
   }
 
   private static Query recommend(Points.RecommendInput recommend) {
-
     return new Query.Recommend(
         VectorMapper.inputs(recommend.getPositiveList()),
         VectorMapper.inputs(recommend.getNegativeList()),

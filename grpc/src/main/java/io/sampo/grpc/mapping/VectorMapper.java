@@ -89,7 +89,6 @@ public final class VectorMapper {
   }
 
   private static VectorValue dense(DenseVector vector) {
-
     float[] values = new float[vector.getDataCount()];
     for (int i = 0; i < values.length; i++) {
       values[i] = vector.getData(i);

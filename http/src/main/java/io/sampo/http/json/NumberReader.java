@@ -69,7 +69,6 @@ final class NumberReader {
 
   /** Reads an integer if the number is written as one and fits, otherwise a double. */
   Json number() {
-
     int start = text.at;
     boolean integer = skip();
     if (integer && !isMinusZero(start)) {

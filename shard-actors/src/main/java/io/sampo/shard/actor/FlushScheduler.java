@@ -135,7 +135,6 @@ final class FlushScheduler {
   }
 
   private long tombstoneMillis(ReplicaFsmState state) {
-
     long millis = shardTime.forTombstones(state.latestHlt(), settings.time().millis());
     boolean wasShifted = replica.clock().getAndSetShifted(shardTime.isShifted());
     if (shardTime.isShifted() && !wasShifted) {

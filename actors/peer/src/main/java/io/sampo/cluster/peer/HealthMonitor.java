@@ -87,7 +87,6 @@ final class HealthMonitor {
 
   /** Returns whether this peer is cut off, for the next {@link #check}. */
   PeerHealth.Contact checkContact(long nowNanos) {
-
     boolean isCurrent = peers.isUpToDate() && !peers.mayHaveMissedMetadata();
     return contactCheck.next(peers.reach(), isCurrent, nowNanos);
   }
@@ -109,7 +108,6 @@ final class HealthMonitor {
   }
 
   private PeerHealth.Contact contact(RaftMemberStatus view, PeerHealth.Contact contact) {
-
     return view.leader().isEmpty()
             && view.voters().stream().filter(peers::rejects).count() > view.voters().size() / 2
         ? PeerHealth.Contact.REJECTED

@@ -93,7 +93,6 @@ public final class OperationConverter {
 
   /** Repetitions of an id have the same stamp, so a merge could not tell which one is the last. */
   private List<ReplicatedPoint> upserts(Stamp stamp, List<Point> points) {
-
     var stamps = PointWriteTimestamps.put(stamp);
     return OperationApplier.lastOfEach(points, Point::id).stream()
         .map(point ->

@@ -7,7 +7,6 @@ import java.lang.foreign.ValueLayout;
 final class NonSimdQuantizedKernels implements QuantizedKernels {
   @Override
   public int twoBits(short[] numbers, MemorySegment levels, long offset) {
-
     int sum = 0;
     long at = offset;
     for (int from = 0; from < numbers.length; at += GROUP) {

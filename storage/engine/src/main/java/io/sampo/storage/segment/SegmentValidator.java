@@ -76,7 +76,6 @@ public record SegmentValidator(
 
   /** Opens the segment as sealed, without payload indexes. It counts its vectors itself. */
   public Segment open() {
-
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
     var layout =

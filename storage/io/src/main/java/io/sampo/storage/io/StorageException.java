@@ -53,7 +53,6 @@ public final class StorageException extends RuntimeException {
 
   /** Like {@link #of}, for bytes that must be there. If they are lost, the file is corrupt. */
   public static StorageException ofRead(Path file, long offsetBytes, IOException cause) {
-
     var detail = cause instanceof NoSuchFileException ? "the file is missing" : cause.toString();
     return isLoss(cause)
         ? new StorageException(new StorageFailure.Corrupt(file, offsetBytes, detail), cause)

@@ -60,7 +60,6 @@ public final class ConfigWarnings {
 
   /** Returns why {@code inline_storage} is ignored, or empty if it is off or takes effect. */
   private static Optional<String> whyNotInline(CollectionConfig config, VectorParams vector) {
-
     if (!Boolean.TRUE.equals(hnsw(config, vector).inlineStorage())) {
       return Optional.empty();
     }

@@ -43,7 +43,6 @@ public final class SalvageService implements SalvageApi {
   private final Set<ReplicaId> watched = ConcurrentHashMap.newKeySet();
 
   public SalvageService(SalvageContext context, Consumer<LocalReplicaManager.Command> host) {
-
     this.context = context;
     this.host = host;
 

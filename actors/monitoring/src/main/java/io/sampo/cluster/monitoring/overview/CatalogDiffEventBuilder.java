@@ -64,7 +64,6 @@ final class CatalogDiffEventBuilder {
   }
 
   private void compare(CollectionEntry old, CollectionEntry entry) {
-
     if (old.hasSameReshardingState(entry) && !settingsOf(old).equals(settingsOf(entry))) {
       collection(Kind.COLLECTION_UPDATED, entry, "has new settings");
     }

@@ -54,7 +54,6 @@ final class EntryPoints {
 
   /** Returns the rows of all entry points. */
   static int[] rows(AdjacencyLists entries) {
-
     return IntStream.range(0, entries.count() * BinaryQuantizedBlockEncoder.BLOCK)
         .map(i ->
             entries.get(
