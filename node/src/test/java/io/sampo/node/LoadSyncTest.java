@@ -202,6 +202,7 @@ class LoadSyncTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @ValueSource(strings = {"float32", "float16", "uint8", "turbo4"})
   void theVectorOfAnUnchangedTextKeepsItsBits(String datatype) throws Exception {
     call(
@@ -311,6 +312,7 @@ class LoadSyncTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @ValueSource(strings = {"float32", "float16", "uint8", "turbo4"})
   void comparesVectorsAsTheyAreStored(String datatype) throws Exception {
     var dense = "{'size': 3, 'datatype': '" + datatype + "', 'distance': '%s'%s}";

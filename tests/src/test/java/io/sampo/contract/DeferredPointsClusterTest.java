@@ -31,7 +31,6 @@ class DeferredPointsClusterTest extends SharedClusterTestBase {
 
   @Test
   void aWriteWaitsForItsPointsWithoutBlockingOthers() {
-
     // 64 vectors of 16 bytes reach the indexing threshold of 1 KB.
     var config =
         "{'vectors':{'size':4,'distance':'Dot'},'shard_number':1,'replication_factor':3,"

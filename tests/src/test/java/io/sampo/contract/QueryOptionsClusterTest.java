@@ -22,7 +22,6 @@ class QueryOptionsClusterTest extends SharedClusterTestBase {
 
   @TestFactory
   Stream<DynamicTest> options() {
-
     ok(
         "PUT",
         COLLECTION,

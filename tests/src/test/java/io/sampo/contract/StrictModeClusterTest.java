@@ -20,7 +20,6 @@ class StrictModeClusterTest extends SharedClusterTestBase {
 
   @Test
   void limitsHoldAtEveryPeer() {
-
     var settings = "'strict_mode_config':{'enabled':true,'max_points_count':6,'max_query_limit':3}";
     assertThat(cluster.peer(0).create("c", "'shard_number':2", settings).text()).contains("true");
     for (int id = 0; id < 6; id++) {

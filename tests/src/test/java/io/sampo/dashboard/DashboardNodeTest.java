@@ -63,6 +63,7 @@ class DashboardNodeTest extends DashboardTestBase {
   }
 
   @Test
+  @Tag("extended")
   void nothingTypedSurvivesAChangeOfUser() {
     var page = signIn(KEY).click("Console").paste("script", "GET /access\napi-key: typed-secret");
     page.click("Points").fill("search", "typed-secret" + Keys.ENTER).shows("Nothing matches");

@@ -92,7 +92,6 @@ class FormationClusterTest extends ClusterTestBase {
   }
 
   private static void isOneCluster(LocalCluster cluster) {
-
     cluster.awaitHealth();
     var views = cluster.peers().stream().flatMap(peer -> peer.view().stream()).toList();
     assertThat(views).hasSameSizeAs(cluster.peers()).allMatch(ClusterView::voter);

@@ -202,7 +202,6 @@ class MembershipClusterTest extends ClusterTestBase {
   }
 
   private static void isRejected(Peer peer) {
-
     peer.launch();
     assertThat(peer.process().awaitExit()).isEqualTo(REJECTED_JOIN);
     assertThat(peer.logs("Can't initialize consensus")).isTrue();

@@ -145,6 +145,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("extended")
   void survivesAUserSignalAndAPauseAndStopsGracefullyOnAnInterrupt() throws IOException {
     var server = sharedServer();
     server.signal("USR1");

@@ -21,6 +21,7 @@ class SubsetTruthTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("extended")
   void exactSearchFindsWhatBruteForceFinds() throws IOException {
     var data = DataSet.read(DATA);
     var check = new GroundTruthCheck(data, new GroundTruthQueries(data, 2).all(), BATCH);

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class AwaitedIndexingTest {
   }
 
   @Test
+  @Tag("extended")
   void aReshardingUnderSlowInsertsIndexesItsPointsAtOnce() {
     create(2);
     insertForASecond(3 * THRESHOLD_POINTS);

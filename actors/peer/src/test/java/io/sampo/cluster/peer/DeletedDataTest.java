@@ -101,6 +101,7 @@ class DeletedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void aSnapshotOfLinksLacksThemToo() throws IOException {
     var node =
         start(settings ->
@@ -114,6 +115,7 @@ class DeletedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void aCopyFromASnapshotWithoutThemNeedsNoPartialSnapshot() {
     var node = start(settings -> settings);
     fill(node, 1);

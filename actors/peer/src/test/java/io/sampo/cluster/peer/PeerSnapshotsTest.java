@@ -113,6 +113,7 @@ class PeerSnapshotsTest {
   }
 
   @Test
+  @Tag("extended")
   void aListenerFetchesWhatItHasMissedAndNoSnapshotOmitsAShardSilently() throws IOException {
     peer(1).create(2, 2, null);
     addListener();

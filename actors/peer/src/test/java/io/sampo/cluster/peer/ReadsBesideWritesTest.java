@@ -61,6 +61,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -235,6 +236,7 @@ class ReadsBesideWritesTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @ValueSource(ints = {1, 2})
   @Order(1)
   void laterPagesHaveTheVersionsThatMatchedTheFilter(int replicas) {

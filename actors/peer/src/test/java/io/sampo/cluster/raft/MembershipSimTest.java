@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class MembershipSimTest {
   @Test
+  @Tag("extended")
   void clustersShrinkToOnePeerAndGrowAgain() {
     var reports = runClean(1, 24);
 

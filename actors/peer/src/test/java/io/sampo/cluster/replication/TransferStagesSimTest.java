@@ -55,6 +55,7 @@ class TransferStagesSimTest {
   }
 
   @ParameterizedTest(name = "{0} of the {1} in {2} of {3}")
+  @Tag("extended")
   @MethodSource("cases")
   void noWriteIsLostOrDoubled(
       ClusterFaultInjector.Kind fault, Party party, TransferStage stage, TransferMethod method) {

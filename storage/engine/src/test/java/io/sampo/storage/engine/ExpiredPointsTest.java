@@ -44,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +188,7 @@ class ExpiredPointsTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @ValueSource(booleans = {false, true})
   void allReadsAgreeWithThePayloadsForViewsAndCutoffsInAnyOrder(boolean preventUnoptimized) {
     var optimizers =

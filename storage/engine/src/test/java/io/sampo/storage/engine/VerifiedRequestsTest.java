@@ -352,6 +352,7 @@ class VerifiedRequestsTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @MethodSource("files")
   void returnedPointsAreVerifiedAgainAfterTheirFirstUse(Path file) throws IOException {
     for (var damage : List.of(FileDamage.FLIPPED_BIT, FileDamage.ZEROED_SECTOR)) {

@@ -82,6 +82,7 @@ class SearchStrategiesTest {
   }
 
   @Test
+  @Tag("extended")
   void everyStrategyFindsTheNearestInASampleOfShards() {
     check("FEW_CLUSTERS COSINE 2000 PAYLOAD_M", SAMPLE_QUERIES);
     check("REPEATED COSINE 3000 WIDE", SAMPLE_QUERIES);
