@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -23,7 +22,7 @@ class OptionsReferenceTest {
 
   @Test
   void optionsAreCurrent() throws IOException {
-    var root = new CommandLine(OperatorCommands.class).addSubcommand(ConfigCommand.class);
+    var root = OperatorCommands.parser(new String[0], ConfigCommand.class);
     var commands = leaves(root.getCommandSpec()).toList();
 
     GeneratedPage.assertCurrent(

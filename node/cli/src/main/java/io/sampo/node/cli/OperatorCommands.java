@@ -77,7 +77,7 @@ public final class OperatorCommands {
   static CommandExitCode run(String[] arguments, CommandContext context, Class<?>... more) {
     var terminal = context.terminal();
     var words = expandHelp(arguments);
-    var root = parser(commandsFor(words, more)).setOut(terminal.out()).setErr(terminal.err());
+    var root = parser(words, more).setOut(terminal.out()).setErr(terminal.err());
     try {
       var parsed = root.parseArgs(words);
       if (CommandLine.printHelpIfRequested(parsed)) {
@@ -130,7 +130,7 @@ public final class OperatorCommands {
    * Returns the name and a short description of each CLI command, for the server's --help output.
    */
   public static String summary(Class<?>... more) {
-    return parser(commandsFor(new String[0], more))
+    return parser(new String[0], more)
         .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
         .getHelp()
         .commandList();
@@ -147,9 +147,10 @@ public final class OperatorCommands {
     return named.isEmpty() ? all : named;
   }
 
-  private static CommandLine parser(List<Class<?>> commands) {
+  /** Returns a parser for these arguments. Without any, it knows every command. */
+  public static CommandLine parser(String[] words, Class<?>... more) {
     var root = new CommandLine(new OperatorCommands());
-    commands.forEach(root::addSubcommand);
+    commandsFor(words, more).forEach(root::addSubcommand);
     root.registerConverter(Duration.class, new DurationConverter())
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExpandAtFiles(false) // a collection's name may start with @
