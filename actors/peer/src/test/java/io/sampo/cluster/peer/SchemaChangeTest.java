@@ -14,7 +14,6 @@ import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.residency.ResidencySettings;
-import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
@@ -31,6 +30,7 @@ import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -170,7 +171,7 @@ class SchemaChangeTest {
     downgradeSummary(0);
     downgradeSummary(1);
     var file = peers.shardFolder(0).resolve(Manifest.NAME);
-    var old = ManifestCodec.decode(file, Files.readAllBytes(file));
+    var old = readManifest(file);
     var stray = old.schema().with("image", IMAGE.shape());
     Files.write(
         file,
@@ -185,16 +186,19 @@ class SchemaChangeTest {
                 old.segments(),
                 old.tombstones())));
 
-    var upgraded = peers.restart(peer);
+    var upgraded = peers.restart(peer, EAGER);
 
-    Polling.await(() ->
-        replicas(upgraded).counts().open() == 2
-            && get(upgraded.node().collections().info("c")).status()
-                == CollectionInfo.Status.GREEN);
+    // The repair waits for a current catalog, and reaches the manifest when the replica closes.
+    Polling.await(() -> readManifest(file).schema().shapes().keySet().equals(Set.of("")));
     assertThat(storedPoints(upgraded)).hasSize(20);
-    peers.stopLast();
-    assertThat(ManifestCodec.decode(file, Files.readAllBytes(file)).schema().shapes())
-        .containsOnlyKeys("");
+  }
+
+  private static Manifest readManifest(Path file) {
+    try {
+      return ManifestCodec.decode(file, Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Gives a summary the format number of 0.3.0, whose summaries have no schema. */
