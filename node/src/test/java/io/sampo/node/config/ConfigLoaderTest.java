@@ -18,8 +18,10 @@ import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.network.TestCertificates;
 import io.sampo.node.network.TlsFiles;
+import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.WalConfig;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.net.URI;
@@ -559,7 +561,22 @@ class ConfigLoaderTest {
 
     var settings = usable(Map.of()).settings();
 
-    assertThat(settings.defaults()).isEqualTo(CollectionDefaults.BUILT_IN);
+    assertThat(settings.defaults())
+        .isEqualTo(
+            new CollectionDefaults(
+                null,
+                1,
+                null,
+                1,
+                true,
+                null,
+                null,
+                null,
+                HnswConfig.DEFAULTS,
+                OptimizersConfig.DEFAULTS,
+                WalConfig.DEFAULTS,
+                null,
+                null));
     assertThat(settings.optimizersOverwrite()).isEqualTo(OptimizersConfig.UNSET);
   }
 

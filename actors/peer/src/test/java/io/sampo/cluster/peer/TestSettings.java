@@ -16,7 +16,9 @@ import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.WalConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +101,20 @@ final class TestSettings {
         config,
         new SnapshotSettings(config, bucket, HttpConnector.DEFAULT, archiveRoom),
         new InferenceSettings(Optional.empty(), List.of(), 0, HttpConnector.DEFAULT),
-        CollectionDefaults.BUILT_IN,
+        new CollectionDefaults(
+            null,
+            1,
+            null,
+            1,
+            true,
+            null,
+            null,
+            null,
+            HnswConfig.DEFAULTS,
+            OptimizersConfig.DEFAULTS,
+            WalConfig.DEFAULTS,
+            null,
+            null),
         optimizers,
         residency,
         () -> ResourceUsage.UNKNOWN,

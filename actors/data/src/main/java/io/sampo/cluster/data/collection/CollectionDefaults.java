@@ -47,22 +47,6 @@ public record CollectionDefaults(
     @Nullable QuantizationConfig quantization,
     @Nullable StrictModeConfig strictMode) {
 
-  public static final CollectionDefaults BUILT_IN =
-      new CollectionDefaults(
-          null,
-          1,
-          null,
-          1,
-          true,
-          null,
-          null,
-          null,
-          HnswConfig.DEFAULTS,
-          OptimizersConfig.DEFAULTS,
-          WalConfig.DEFAULTS,
-          null,
-          null);
-
   public CollectionDefaults {
     hnsw = hnsw.over(HnswConfig.DEFAULTS);
     optimizers = optimizers.over(OptimizersConfig.DEFAULTS);
