@@ -72,7 +72,7 @@ final class CommandLineParser {
     } catch (ParameterException e) {
       return new Outcome.UsageError(
           "error: %s%n%nUsage: sampo [OPTIONS]%n       sampo COMMAND [OPTIONS]%n%nFor more information, try '--help'."
-              .formatted(e.getMessage()));
+              .formatted(OperatorCommands.describe(e)));
     }
   }
 

@@ -59,6 +59,14 @@ class CommandLineParserTest {
   }
 
   @Test
+  void aCommandsKeyBeforeTheCommandIsNotRevealed() {
+    assertThat(parse("--api-key", "secret", "status"))
+        .isInstanceOfSatisfying(
+            Outcome.UsageError.class,
+            misused -> assertThat(misused.reason()).contains("--api-key").doesNotContain("secret"));
+  }
+
+  @Test
   void theVersionSaysWhoseInterfaceIsServed() {
     assertThat(parse("--version"))
         .isInstanceOfSatisfying(

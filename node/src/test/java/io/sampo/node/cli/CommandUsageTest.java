@@ -36,6 +36,8 @@ class CommandUsageTest {
     "status --api-key-file missing, missing does not exist",
     "status --client-cert f, both --client-cert and --client-key",
     "status --ca-cert f, is not encrypted",
+    "help stauts, stauts",
+    "help backup lst, lst",
     "completion csh, bash or zsh"
   })
   void invalidInputIsAUsageErrorThatRevealsNoKey(String line, String text) throws Exception {

@@ -80,10 +80,14 @@ public final class OperatorCommands {
     var root = parser(words, more).setOut(terminal.out()).setErr(terminal.err());
     try {
       var parsed = root.parseArgs(words);
+      var selected = parsed.asCommandLineList().getLast();
+      var unmatched = selected.getUnmatchedArguments(); // picocli allows them beside --help
+      if (!selected.getSubcommands().isEmpty() && !unmatched.isEmpty()) {
+        throw new UnmatchedArgumentException(selected, unmatched);
+      }
       if (CommandLine.printHelpIfRequested(parsed)) {
         return CommandExitCode.OK;
       }
-      var selected = parsed.asCommandLineList().getLast();
       requireNames(selected);
       return switch (selected.<Object>getCommand()) {
         case ClientCommand command -> command.execute(context);
@@ -171,12 +175,13 @@ public final class OperatorCommands {
             : "Follow '%s' with one of: %s."
                 .formatted(
                     command.qualifiedName(), String.join(", ", command.subcommands().keySet()));
-    if (error instanceof UnmatchedArgumentException e && !e.getUnmatched().isEmpty()) {
-      // Report only the first unmatched argument, without its value. picocli's own message quotes
-      // the remaining arguments too, and they may include an API key.
-      var argument = e.getUnmatched().getFirst().split("=", 2)[0];
-      return CommandFailure.usage("Unexpected argument '" + argument + "'", hint);
-    }
-    return CommandFailure.usage(String.valueOf(error.getMessage()), hint);
+    return CommandFailure.usage(describe(error), hint);
+  }
+
+  /** Names only the first unmatched argument, because the others may include an API key. */
+  public static String describe(ParameterException error) {
+    return error instanceof UnmatchedArgumentException e && !e.getUnmatched().isEmpty()
+        ? "Unexpected argument '" + e.getUnmatched().getFirst().split("=", 2)[0] + "'"
+        : String.valueOf(error.getMessage());
   }
 }
