@@ -220,6 +220,24 @@ class StandbyDifferenceTest {
     west.call("PUT /collections/own/points", points(0, 1, ""));
   }
 
+  @Test
+  void aStandbyFollowsAnUndoneDeletionButNoNewCollectionOfTheName() throws Exception {
+    create(east, "c", 3);
+    west.sampo("follow", "east").assertExit(0);
+
+    for (int points = 4; points <= 5; points++) {
+      east.call("DELETE /collections/c", "");
+      east.sampo("restore", "c", "--deleted").assertExit(0);
+      east.call("PUT /collections/c/points?wait=true", points(0, points, ""));
+    }
+    await(() -> west.points("c").equals(east.points("c")));
+
+    east.call("DELETE /collections/c", "");
+    create(east, "c", 1);
+    await(() -> west.copy("c").path("error").asText().contains("another collection"));
+    assertThat(west.points("c")).hasSize(5);
+  }
+
   /** Lets the standby return on older files, which lack a write that its position includes. */
   private void loseOnStandby(String route, String body) throws Exception {
     west.sampo("follow", "east").assertExit(0);

@@ -3,6 +3,7 @@ package io.sampo.cluster.standby;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
@@ -112,9 +113,11 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       return true;
     }
     var role = site.role(entry.uuid()).orElse(null);
-    if (role != null && role.source().equals(source.id())) {
-      if (role.state() == State.STOPPED) {
+    if (role != null && KeptDeletion.isSameLineage(role.source(), source.id())) {
+      if (role.state() == State.STOPPED && role.source().equals(source.id())) {
         site.commit(link, setRole(entry, source.id(), State.FOLLOWING));
+      } else if (role.state() == State.STOPPED) {
+        overwrite(entry); // the source's deletion was undone: it has all writes, but a new feed
       }
       return true;
     }

@@ -72,6 +72,21 @@ public record KeptDeletion(
     return uuid + "-" + id;
   }
 
+  /**
+   * Returns the id for a restore under this name. If the whole collection returns to its place, it
+   * keeps the upper half of its id, by which a standby {@linkplain #isSameLineage recognizes} it.
+   */
+  public UUID restoredId(String name, UUID random) {
+    return key == null && name.equals(collection)
+        ? new UUID(uuid.getMostSignificantBits(), random.getLeastSignificantBits())
+        : random;
+  }
+
+  /** Returns true if only deletions and their undoing lie between the two collections. */
+  public static boolean isSameLineage(UUID one, UUID other) {
+    return one.getMostSignificantBits() == other.getMostSignificantBits();
+  }
+
   /** Returns the collection as it was, with only the deleted shards. */
   public CollectionEntry entry(CatalogState state) {
     return definition(state).entry();

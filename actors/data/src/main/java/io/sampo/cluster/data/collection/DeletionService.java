@@ -109,19 +109,15 @@ public record DeletionService(
         new CatalogCommand.RestoreDeleted(
             id,
             name,
-            into == null ? dependencies.ids().get() : into.uuid(),
+            into == null ? kept.restoredId(name, dependencies.ids().get()) : into.uuid(),
             dependencies.peers().staying().stream().map(PeerId::value).toList(),
             dependencies.ids().get(),
             dependencies.self());
     var source = kept.entry(state);
-    var lost = UndoRules.validateHolders(source, start.peers());
-    if (lost.isPresent()) {
-      return RejectedException.failed(lost.get());
-    }
     var forker = new CollectionForker(dependencies);
-
     return RejectedException.catching(
             () -> {
+              RejectedException.throwIfPresent(UndoRules.validateHolders(source, start.peers()));
               forker.check(source);
               requireLoneWriters(source);
               return forker.run(start, start.job(), name, timeout);
