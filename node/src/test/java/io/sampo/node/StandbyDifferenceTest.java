@@ -7,11 +7,16 @@ import static io.sampo.node.TestSite.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -236,6 +241,59 @@ class StandbyDifferenceTest {
     create(east, "c", 1);
     await(() -> west.copy("c").path("error").asText().contains("another collection"));
     assertThat(west.points("c")).hasSize(5);
+  }
+
+  @Test
+  void aFormerPrimaryFollowsADeletionThatWasUndoneBeforeItLearnedOfTheSwitchover()
+      throws Exception {
+    var mayLearn = new AtomicBoolean();
+    var relay = relayToWest(() -> mayLearn.get() || west.call("GET /standby", "").has("remote"));
+    try {
+      east.stop(0);
+      east.addRemote(
+          "WEST", List.of("http://127.0.0.1:" + relay.getAddress().getPort()), TestSite.KEY);
+      east.start();
+      create(east, "c", 3);
+      west.sampo("follow", "east").assertExit(0);
+      west.call("POST /standby/switchover", "");
+      west.call("DELETE /collections/c", "");
+      west.sampo("restore", "c", "--deleted").assertExit(0);
+      west.call("PUT /collections/c/points?wait=true", points(3, 4, ""));
+
+      mayLearn.set(true);
+
+      await(() -> east.points("c").equals(west.points("c")));
+    } finally {
+      relay.stop(0);
+    }
+  }
+
+  /** Passes requests on to west, and drops each response after which {@code passes} is false. */
+  private HttpServer relayToWest(BooleanSupplier passes) throws IOException {
+    var relay = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    relay.setExecutor(Thread::startVirtualThread);
+    relay.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            var url = URI.create(west.urls().getFirst() + exchange.getRequestURI()).toURL();
+            var request = url.openConnection();
+            request.setDoOutput(true);
+            request.setRequestProperty("api-key", TestSite.KEY);
+            request.setRequestProperty(
+                "Content-Type", exchange.getRequestHeaders().getFirst("Content-Type"));
+            exchange.getRequestBody().transferTo(request.getOutputStream());
+            try (var response = request.getInputStream()) {
+              if (passes.getAsBoolean()) {
+                exchange.getResponseHeaders().set("Content-Type", request.getContentType());
+                exchange.sendResponseHeaders(200, 0);
+                response.transferTo(exchange.getResponseBody());
+              }
+            }
+          }
+        });
+    relay.start();
+    return relay;
   }
 
   /** Lets the standby return on older files, which lack a write that its position includes. */

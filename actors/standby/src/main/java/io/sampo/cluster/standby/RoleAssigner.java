@@ -62,7 +62,10 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
   private List<CatalogCommand> release(CollectionEntry entry, UUID source, boolean drained) {
     var start = drained ? remote.call(new SourceRequest.GetHistory(source)).switchover() : null;
     if (start == null) {
-      return List.of(setRole(entry, source, State.DIVERGED));
+      // The remote may have deleted a collection that had all writes, even since the listing.
+      boolean isDeleted =
+          drained && remote.list().collections().stream().noneMatch(one -> one.id().equals(source));
+      return List.of(setRole(entry, source, isDeleted ? State.STOPPED : State.DIVERGED));
     }
     long index = site.state().index();
     // The lag counts from the fence, because the remote may have accepted writes for a long time

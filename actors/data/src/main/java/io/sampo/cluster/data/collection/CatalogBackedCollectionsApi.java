@@ -116,7 +116,6 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     this.shards =
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
-
     this.keys = new ShardKeyManager(dependencies, shards);
   }
 

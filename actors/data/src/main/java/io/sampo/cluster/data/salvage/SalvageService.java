@@ -45,7 +45,6 @@ public final class SalvageService implements SalvageApi {
   public SalvageService(SalvageContext context, Consumer<LocalReplicaManager.Command> host) {
     this.context = context;
     this.host = host;
-
     new DonorServer(context).start();
     context.serve(SalvageCalls.RUN, this::run);
   }
