@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -270,7 +271,7 @@ class StandbyDifferenceTest {
 
   /** Passes requests on to west, and drops each response after which {@code passes} is false. */
   private HttpServer relayToWest(BooleanSupplier passes) throws IOException {
-    var relay = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    var relay = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     relay.setExecutor(Thread::startVirtualThread);
     relay.createContext(
         "/",
