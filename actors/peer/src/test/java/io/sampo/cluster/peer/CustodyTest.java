@@ -4,6 +4,10 @@ import static io.sampo.cluster.peer.TestNode.PATIENCE;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.monitoring.UnusedData;
@@ -19,6 +23,7 @@ import io.sampo.cluster.data.custody.CopyRecords;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.CheckedFile;
@@ -49,6 +54,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +62,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** Follows the copies of shards on in-process peers, through an operator's mistakes and faults. */
 @Timeout(240)
@@ -205,16 +214,37 @@ class CustodyTest {
     assertThat(count(BOB)).isNegative();
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"STREAM_RECORDS", "SNAPSHOT"})
   @Tag("extended")
-  void aShardMovesBackToItsRetainedCopyBesideWrites() {
+  void aShardMovesBackToItsRetainedCopyBesideWrites(TransferMethod method) {
     startWithCollection(2);
     createKey(MOVED, 10, 1);
+    var logger = (Logger) LoggerFactory.getLogger("io.sampo.transfer.actor");
+    var log = new ListAppender<ILoggingEvent>();
+    log.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(log);
+    try {
+      moveBackAndForth(method);
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(null);
+    }
+
+    assertThat(log.list)
+        .as("the steps that have not waited for their target to be recreated")
+        .map(ILoggingEvent::getFormattedMessage)
+        .noneMatch(
+            line -> line.contains("predates a restore") || line.contains("no local replica"));
+  }
+
+  private void moveBackAndForth(TransferMethod method) {
     for (int move = 0; move < 6; move++) {
       var from = peer(1 + move % 2).id();
       var to = peer(2 - move % 2).id();
       var route = new ReplicaChangeRequest.TransferRoute(shard(MOVED), null, from, to);
-      var transfer = new ReplicaChangeRequest.Transfer(route, false, TransferMethod.STREAM_RECORDS);
+      var transfer = new ReplicaChangeRequest.Transfer(route, false, method);
       var begun =
           peer(1).node().collections().changeShards("c", transfer, PATIENCE).toCompletableFuture();
       while (!begun.isDone() || !entry().transfers().isEmpty()) {
@@ -225,6 +255,37 @@ class CustodyTest {
       var source = shardFolder((int) from.value(), 1);
       Polling.await(() -> record(source).contains("SPARE"));
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void aCopyThatIsAssignedAgainDuringItsHandOverDoesNotBecomeSpare() {
+    startWithCollection(2);
+    createKey(MOVED, 10, 1);
+    var chores = peer(1).node().parts.executors.chores();
+    var beforeVisit = new CompletableFuture<Void>();
+    var beforeAnswer = new CompletableFuture<Void>();
+    try {
+      chores.execute(beforeVisit::join);
+      move(MOVED, 1, 2);
+      // This timer fires after that of the first visit. So the visit asks, and its answer waits.
+      get(SystemScheduler.INSTANCE.pause(Duration.ofMillis(200)));
+      chores.execute(beforeAnswer::join);
+      beforeVisit.complete(null);
+      upsert(MOVED, 20);
+      var route =
+          new ReplicaChangeRequest.TransferRoute(shard(MOVED), null, peer(2).id(), peer(1).id());
+      var back = new ReplicaChangeRequest.Transfer(route, false, null);
+      get(peer(1).node().collections().changeShards("c", back, PATIENCE));
+    } finally {
+      beforeVisit.complete(null);
+      beforeAnswer.complete(null);
+    }
+
+    Polling.await(() -> entry().transfers().isEmpty());
+    assertThat(entry().holders(shard(MOVED), ReplicaState::isActive)).containsExactly(peer(1).id());
+    assertThat(storage(1).resolve("replaced")).doesNotExist();
+    awaitCount(MOVED, 20);
   }
 
   @Test

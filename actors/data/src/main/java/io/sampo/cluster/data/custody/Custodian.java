@@ -196,8 +196,7 @@ final class Custodian {
             : CompletableFuture.completedFuture(facts.answer());
     return answer.thenComposeAsync(
         given -> {
-          if (!watch.isCurrent()
-              || !evidence().of(copy, healthOf(copy), null).hasSameQuestion(facts)) {
+          if (!isUnchanged(watch, copy, facts)) {
             return CompletableFuture.completedFuture(false);
           }
           watch.wasCovered = given == Answer.COVERED;
@@ -206,6 +205,11 @@ final class Custodian {
           return act(copy, new Verdict(health, all));
         },
         dependencies.executor());
+  }
+
+  /** Returns true if an answer about these facts still counts. */
+  private boolean isUnchanged(Watch watch, Copy copy, CopyFacts facts) {
+    return watch.isCurrent() && evidence().of(copy, healthOf(copy), null).hasSameQuestion(facts);
   }
 
   private boolean isRetained(Watch watch, Copy copy) {
@@ -251,11 +255,12 @@ final class Custodian {
     if (!facts.isDropped() || facts.fit() == Fit.UNUSABLE || facts.fit() == Fit.SUPERSEDED) {
       return probe.askSource(id);
     }
+    boolean wasSpare = copy.known().reason() == Reason.SPARE;
     return new HandOver(dependencies.probe(), id, watch.index)
-        .run(copy.known().reason() == Reason.SPARE)
+        .run(wasSpare)
         .thenComposeAsync(
             result -> {
-              if (result.isSpare() && copy.known().reason() != Reason.SPARE && watch.isCurrent()) {
+              if (result.isSpare() && !wasSpare && isUnchanged(watch, copy, facts)) {
                 records.amend(
                     copy.folder(), id, record -> record.withReason(Reason.SPARE, watch.index));
               }

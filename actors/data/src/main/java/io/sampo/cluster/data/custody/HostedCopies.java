@@ -173,7 +173,8 @@ final class HostedCopies implements ReplicaFolders {
 
   /**
    * Keeps a spare replica out of service while it is being filled, because a transfer begins by
-   * merging its target's writes into the source. Does not block.
+   * merging its target's writes into the source. Does not block. Call it only in a claim or before
+   * an assignment, because the replica manager looks for the fence only then.
    */
   void fenceSpare(CatalogState catalog, ReplicaId id) {
     boolean isSpare =
@@ -190,7 +191,6 @@ final class HostedCopies implements ReplicaFolders {
   void follow(CatalogState basis, ReplicaId id, Path folder) {
     records.amend(
         folder, id, record -> departed(basis, record).orElseGet(() -> asAssigned(record)));
-    fenceSpare(dependencies.catalog().state(), id);
   }
 
   /** Only a replica that has left in sync is retained, and may serve again by itself. */

@@ -74,7 +74,7 @@ public final class ReplicaFileSnapshotStore {
     this.folder = folder;
     this.nanoTime = nanoTime;
     this.executor = executor;
-    catalog.listen(state -> releaseAll(over(state)));
+    catalog.listen(state -> over(state).forEach(this::release));
   }
 
   /**
@@ -143,8 +143,7 @@ public final class ReplicaFileSnapshotStore {
         throw e;
       }
       // The target of a transfer asks for the same chunk again after an error, but for a new
-      // manifest
-      // after a release. That one lacks a damaged index.
+      // manifest after a release. That one lacks a damaged index.
       frozen.replace(transfer, kept, new Frozen(null, kept.sinceNanos()));
       kept.reader().close();
       return ByteBuffer.allocate(0);
@@ -175,10 +174,6 @@ public final class ReplicaFileSnapshotStore {
         .busyCollections()
         .forEach(entry -> entry.transfers().forEach(going -> over.remove(going.number())));
     return over;
-  }
-
-  private void releaseAll(Set<Long> transfers) {
-    transfers.forEach(this::release);
   }
 
   private void remove(long transfer) {

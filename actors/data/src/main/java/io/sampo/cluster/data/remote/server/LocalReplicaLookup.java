@@ -49,7 +49,7 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
 
   /**
    * Waits for a new replica to open, and fails if it does not. Until then it may look damaged,
-   * because the files of an earlier shard with its id are still being removed.
+   * because the files of an earlier replica with its id are still being removed.
    */
   CompletionStage<Void> requireOpened(ReplicaId id) {
     return opened(id)

@@ -118,10 +118,10 @@ record ReplicationHandler(
         .thenCompose(_ -> routes.router(id).write(write, options, handover));
   }
 
-  /** A Partial replica must be open, because the resharding activates it next. */
+  /** A replica that is being filled must open, even if it has to be recreated first. */
   private CompletionStage<Void> opened(ReplicaId id) {
     var state = catalog.state().stateAt(replication.sets().self(), id);
-    return state.equals(Optional.of(ReplicaState.PARTIAL))
+    return state.filter(ReplicaState::isReceivingTransfer).isPresent()
         ? replicas.requireOpened(id)
         : replicas.openedOrDamaged(id);
   }
