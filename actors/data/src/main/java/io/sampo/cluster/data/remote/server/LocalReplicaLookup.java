@@ -32,12 +32,13 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
    * replica fails.
    */
   CompletionStage<Void> opened(ReplicaId id) {
-    return opened(id, OPEN_TIMEOUT.dividedBy(POLL));
+    return opened(id, OPEN_TIMEOUT);
   }
 
-  /** Waits for the replica to open, but only as long as a client's write would. */
-  CompletionStage<Void> openedSoon(ReplicaId id) {
-    return opened(id, ReplicationServer.OPEN_TIMEOUT.dividedBy(POLL));
+  CompletionStage<Void> opened(ReplicaId id, Duration limit) {
+    return scheduler
+        .pollAsync(limit, POLL, () -> registry.findOpen(id).isPresent())
+        .thenRun(() -> {});
   }
 
   /** Waits until the replica is open or a timeout passes; returns at once if it is damaged. */
@@ -58,14 +59,5 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
             throw RejectedException.shardUnavailable("shard " + id.shard() + " has not opened");
           }
         });
-  }
-
-  private CompletionStage<Void> opened(ReplicaId id, long pollsLeft) {
-    if (registry.findOpen(id).isPresent() || pollsLeft == 0) {
-      return CompletableFuture.completedFuture(null);
-    }
-    var paused = new CompletableFuture<Void>();
-    scheduler.later(POLL, executor, () -> paused.complete(null));
-    return paused.thenCompose(_ -> opened(id, pollsLeft - 1));
   }
 }

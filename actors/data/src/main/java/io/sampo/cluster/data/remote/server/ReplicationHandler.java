@@ -52,7 +52,7 @@ record ReplicationHandler(
                   .await(r.index(), timeout)
                   .thenCompose(_ ->
                       replication.sets().treated(id, replication.sets().self()).isPresent()
-                          ? replicas.openedSoon(id)
+                          ? replicas.opened(id, ReplicationServer.OPEN_TIMEOUT)
                           : CompletableFuture.completedFuture(null))
                   .thenCompose(_ -> versions(id)));
       case ReplicationRequest.Withdraw r -> {

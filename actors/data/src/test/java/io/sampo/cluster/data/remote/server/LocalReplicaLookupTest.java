@@ -16,16 +16,18 @@ import org.junit.jupiter.api.Test;
 
 class LocalReplicaLookupTest {
   private final Queue<Runnable> polls = new ArrayDeque<>();
+  private long nowNanos;
 
   private final Scheduler scheduler =
       new Scheduler() {
         @Override
         public long nanoTime() {
-          return 0;
+          return nowNanos;
         }
 
         @Override
         public void later(Duration delay, Executor executor, Runnable task) {
+          nowNanos += delay.toNanos();
           polls.add(task);
         }
 
