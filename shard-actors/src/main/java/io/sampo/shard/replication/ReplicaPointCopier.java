@@ -19,6 +19,7 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,11 +65,13 @@ public final class ReplicaPointCopier {
   /**
    * The position of a copy.
    *
+   * @param target the replica that has the points copied so far; a recreated one must start over
    * @param conditions the stamps of the source's conditional updates, if its points are merged
    * @param after the last id copied
    */
   private record Progress(
       long transfer,
+      WeakReference<ReplicaHandle> target,
       ReplicaClient.ReplicaVersion holding,
       List<Stamp> conditions,
       @Nullable PointId after) {}
@@ -124,7 +127,7 @@ public final class ReplicaPointCopier {
     return step.fence
         .awaitSource(client, source, PAGE_TIMEOUT)
         .thenCompose(_ ->
-            before != null && before.transfer() == transfer
+            before != null && before.transfer() == transfer && before.target().refersTo(local.get())
                 ? step.pages(before)
                 : step.begin().thenCompose(step::pages));
   }
@@ -153,6 +156,7 @@ public final class ReplicaPointCopier {
     }
 
     CompletionStage<Progress> begin() {
+      var target = new WeakReference<>(local);
       return client
           .version(source, id, PAGE_TIMEOUT)
           .thenCompose(holding ->
@@ -160,7 +164,8 @@ public final class ReplicaPointCopier {
                       ? client.receipts(source, id, PAGE_TIMEOUT)
                       : empty().thenApply(_ -> Receipts.NONE))
                   .thenApply(receipts ->
-                      remember(new Progress(transfer, holding, receipts.conditions(), null))));
+                      remember(
+                          new Progress(transfer, target, holding, receipts.conditions(), null))));
     }
 
     /** Deletes all points. */
@@ -209,8 +214,9 @@ public final class ReplicaPointCopier {
       if (points.isEmpty()) {
         return end(before);
       }
+      var last = points.getLast().id();
       var now =
-          new Progress(transfer, before.holding(), before.conditions(), points.getLast().id());
+          new Progress(transfer, before.target(), before.holding(), before.conditions(), last);
       var merged = merge(now.conditions(), points).thenApply(_ -> remember(now));
       if (nanoTime.getAsLong() - untilNanos > 0) {
         return merged.thenApply(_ -> false);

@@ -24,6 +24,7 @@ import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.CheckedFile;
@@ -55,6 +56,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -286,6 +288,32 @@ class CustodyTest {
     assertThat(entry().holders(shard(MOVED), ReplicaState::isActive)).containsExactly(peer(1).id());
     assertThat(storage(1).resolve("replaced")).doesNotExist();
     awaitCount(MOVED, 20);
+  }
+
+  @Test
+  @Tag("extended")
+  void aStreamOfRecordsStartsOverIfItsTargetIsRecreated() {
+    startWithCollection(2);
+    createKey(MOVED, 5_000, 1);
+    var target = peer(2).node().dataPlane();
+    var operations = new AtomicInteger();
+    target.registry.onLogged(id -> {
+      if (operations.incrementAndGet() == 5) { // some of the ten pages have arrived
+        target.registry.markRolledBack(id);
+        target.host.tell(new LocalReplicaManager.Command.Reconcile());
+        var isStopping = new CompletableFuture<Void>();
+        target.host.tell(new LocalReplicaManager.Command.Await(List.of(), isStopping));
+        get(isStopping);
+      }
+    });
+
+    var route =
+        new ReplicaChangeRequest.TransferRoute(shard(MOVED), null, peer(1).id(), peer(2).id());
+    change(new ReplicaChangeRequest.Transfer(route, false, TransferMethod.STREAM_RECORDS));
+
+    assertThat(storage(2).resolve("replaced")).exists();
+    assertThat(entry().holders(shard(MOVED), ReplicaState::isActive)).containsExactly(peer(2).id());
+    awaitCount(MOVED, 5_000);
   }
 
   @Test

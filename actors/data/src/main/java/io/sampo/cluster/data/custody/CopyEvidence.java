@@ -183,10 +183,11 @@ record CopyEvidence(
     if (entry.isFilled(id.shard(), self)) {
       return Role.FILLED;
     }
-    // A new shard key can be Partial too, and only has the writes of its clients.
+    // A new shard key can be Partial too, and only has the writes of its clients. A fork may have
+    // linked the replica already, and would activate it empty.
     boolean isRefilled =
         health != Health.DAMAGED
-            || entry.runningRestore().isPresent()
+            || entry.runningRestore().filter(restore -> restore.fork().isEmpty()).isPresent()
             || entry.resharding() != null;
     return isRefilled ? Role.REFILLED : Role.IDLE;
   }

@@ -182,6 +182,23 @@ class CopyEvidenceTest {
   }
 
   @Test
+  void aDamagedReplicaOfAnUnfinishedForkKeepsItsFiles() {
+    var fork =
+        new CatalogCommand.StartFork(
+            "b", new UUID(8, 8), CatalogFixtures.COLLECTION_ID, null, 5, new UUID(7, 7), SELF);
+    var state = committed(CatalogFixtures.withShards(1), fork);
+    var entry = state.require("b");
+    var shard = new ShardId(0);
+    var record = CopyRecord.of(LINEAGE.cluster(), entry, shard);
+    var copy = new Copy(FOLDERS.of(entry, shard), Place.COLLECTIONS, record);
+
+    var facts = evidence(state, 0).of(copy, Health.DAMAGED, record.id());
+
+    assertThat(entry.stateAt(SELF, shard)).contains(ReplicaState.PARTIAL);
+    assertThat(CopyRules.decide(facts)).isEqualTo(CopyRule.UNFIT);
+  }
+
+  @Test
   void aBlockedReplicaIsNotDamaged() {
     var state = CatalogFixtures.withShards(1);
 
