@@ -31,13 +31,19 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
   private static final int DELETED_TABLE = 6;
   private static final int NEW_TABLE = 7;
 
-  /** The files that a manifest lists, by their numbers. All logs from the first one count. */
+  /**
+   * The files that a manifest lists, by their numbers. All logs from the first one count. If the
+   * native library fails to sync the record of a compaction, it deletes the new tables instead of
+   * the old ones, and may try again. Such a record does not count.
+   */
   private static final class Listing {
-    final Set<Long> tables = new TreeSet<>();
+    Set<Long> tables = Set.of();
+    Set<Long> uncompacted = Set.of();
     long firstLog;
 
     void apply(ByteBuffer record) {
       var added = new ArrayList<Long>();
+      var deleted = new ArrayList<Long>();
       while (record.hasRemaining()) {
         int tag = (int) varint(record);
         if (tag == COMPACTION_POINTER || tag == DELETED_TABLE || tag == NEW_TABLE) {
@@ -46,7 +52,7 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
         switch (tag) {
           case COMPARATOR, COMPACTION_POINTER -> string(record);
           case LOG_NUMBER -> firstLog = varint(record);
-          case DELETED_TABLE -> tables.remove(varint(record));
+          case DELETED_TABLE -> deleted.add(varint(record));
           case NEW_TABLE -> {
             added.add(varint(record));
             varint(record); // its size, before its lowest and its highest key
@@ -56,7 +62,15 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
           default -> varint(record);
         }
       }
+      var before = tables.containsAll(deleted) ? tables : uncompacted;
+      tables = new TreeSet<>(before);
+      deleted.forEach(tables::remove);
       tables.addAll(added); // a table that changes its level is both deleted and added
+      uncompacted = deleted.isEmpty() ? tables : before;
+    }
+
+    Set<Long> tablesAmong(Set<Long> files) {
+      return !files.containsAll(tables) && files.containsAll(uncompacted) ? uncompacted : tables;
     }
   }
 
@@ -102,7 +116,7 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
         .filter(LevelDb::holdsData)
         .map(folder::resolve)
         .forEach(file -> files.put(numberOf(file), file));
-    for (long number : listing.tables) {
+    for (long number : listing.tablesAmong(files.keySet())) {
       var table = files.get(number);
       if (table == null) {
         throw missing(manifest, number, isNative ? ".sst" : ".ldb");

@@ -17,6 +17,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -291,5 +292,53 @@ class StoreDamageTest {
               Collectors.toMap(
                   file -> file, file -> ByteBuffer.wrap(LocalDisk.INSTANCE.read(file))));
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource(LIBRARIES)
+  void aCompactionThatTheLibraryHasGivenUpIsNoDamage(boolean isNative) throws IOException {
+    var intact = closedStore(isNative);
+    for (boolean isRepeated : List.of(false, true)) {
+      var folder = copy(intact, freshFolder());
+      var table = find(folder, TABLE);
+      logCompaction(table, 98);
+      if (isRepeated) {
+        Files.move(table, logCompaction(table, 99));
+      }
+
+      try (var store = stores.open(folder, isNative)) {
+        assertThat(count(store)).isEqualTo(ENTRIES);
+      }
+
+      assertThat(stores.repairs).isEmpty();
+      assertIntact(folder);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(LIBRARIES)
+  void theLostOutputOfAFinishedCompactionIsDamage(boolean isNative) throws IOException {
+    var folder = closedStore(isNative);
+    var table = find(folder, TABLE);
+    var output = logCompaction(table, 98);
+    Files.delete(table);
+
+    stores.open(folder, isNative).close();
+
+    assertRepaired(folder, output, Kind.DELETE);
+  }
+
+  /** Adds a record to the manifest that replaces a table of level 0, and returns the new table. */
+  private static Path logCompaction(Path table, int output) throws IOException {
+    var name = table.getFileName().toString().split("\\.", 2);
+    var record = LevelDbCoding.wrap(new byte[34]).position(Integer.BYTES).putShort((short) 27);
+    record.put((byte) 1); // a whole record
+    record.put(new byte[] {6, 0, Byte.parseByte(name[0])});
+    record.put(new byte[] {7, 1, (byte) output, 1});
+    var key = new byte[] {9, 0, 1, 0, 0, 0, 0, 0, 0, 0};
+    record.put(key).put(key).putInt(0, LevelDbCoding.checksum(record.array(), 6, 28));
+    var manifest = find(table.resolveSibling(""), "MANIFEST-\\d+");
+    Files.write(manifest, record.array(), StandardOpenOption.APPEND);
+    return table.resolveSibling("0000" + output + "." + name[1]);
   }
 }
