@@ -69,7 +69,6 @@ final class AssignmentFollower {
       remover.setAside(replica, reason);
       return;
     }
-
     if (replica.stage() != Stage.RUNNING) {
       residency.update(replica);
       return;

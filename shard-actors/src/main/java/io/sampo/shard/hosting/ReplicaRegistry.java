@@ -404,7 +404,6 @@ public final class ReplicaRegistry {
     incarnations.remove(id);
     outdated.remove(id);
     rolledBack.remove(id);
-
     resident.remove(id);
   }
 }

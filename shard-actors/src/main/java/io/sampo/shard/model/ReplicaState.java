@@ -126,11 +126,6 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether the replica may be the source of a transfer. */
-  public boolean mayBeSource() {
-    return isActive();
-  }
-
   /** Whether a peer with a replica in this state may pass its readiness probe. */
   public boolean isHealthy() {
     return switch (this) {

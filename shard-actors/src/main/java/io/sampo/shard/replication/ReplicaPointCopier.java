@@ -13,7 +13,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Rejection.Precondition;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -120,7 +120,7 @@ public final class ReplicaPointCopier {
     }
     var local = replicas.findOpen(id);
     if (local.isEmpty()) {
-      return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
+      return RejectedException.failed(Precondition.noLocalReplica(id.shard()));
     }
     var step = new Step(source, id, transfer, complete, local.get());
     var before = progress.get(key);
@@ -130,10 +130,6 @@ public final class ReplicaPointCopier {
             before != null && before.transfer() == transfer && before.target().refersTo(local.get())
                 ? step.pages(before)
                 : step.begin().thenCompose(step::pages));
-  }
-
-  private static <T> CompletionStage<T> reject(String reason) {
-    return RejectedException.failed(new Rejection.Precondition(reason));
   }
 
   private final class Step {
@@ -176,7 +172,7 @@ public final class ReplicaPointCopier {
     /** Applies an operation to the local replica only. Fails if the transfer has ended. */
     private CompletionStage<Long> apply(UpdateOperation operation) {
       if (!complete && !sets.isFilledBy(id, transfer)) {
-        return reject("transfer " + transfer + " is over");
+        return RejectedException.failed(new Precondition("transfer " + transfer + " is over"));
       }
       return local.writes().apply(new ReplicaWriteRequest.Local(operation), fence.terms());
     }
@@ -194,7 +190,7 @@ public final class ReplicaPointCopier {
       if (!accepts(now)) {
         return complete
             ? CompletableFuture.completedFuture(true)
-            : reject("the source's replica is outdated");
+            : RejectedException.failed(new Precondition("the source's replica is outdated"));
       }
       return page(now).thenCompose(points -> take(now, points));
     }

@@ -192,7 +192,6 @@ final class LocalForkReplicas {
    */
   private void align(ForkTask task, ReplicaId source, ReplicaId id, PeerId peer) {
     var replica = context.replicas().find(id).orElseThrow(() -> unavailable(id));
-
     var others = context.otherReplicas();
     var wanted = ask(peer, others.version(peer, id, TIMEOUT)).versionVector();
     for (var own = versionOf(replica.log()); !own.covers(wanted); own = versionOf(replica.log())) {

@@ -114,7 +114,6 @@ record RestoreStepRunner(BackupContext context, RestoreRun run) {
     var target = installation.shard();
     if (entry.stateAt(installation.holder(), target).filter(ReplicaState::isActive).isEmpty()) {
       // Its peer was removed, or another replica was promoted.
-
       return step.at(RestoreStage.PREPARING, step.done());
     }
     var plan = run.plan();

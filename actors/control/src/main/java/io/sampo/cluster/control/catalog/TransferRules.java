@@ -123,7 +123,7 @@ final class TransferRules {
   }
 
   private static void checkSource(CollectionEntry entry, ShardId shard, PeerId from) {
-    if (entry.stateAt(from, shard).filter(ReplicaState::mayBeSource).isEmpty()) {
+    if (entry.stateAt(from, shard).filter(ReplicaState::isActive).isEmpty()) {
       throw badRequest("Shard %s is not active on peer %s".formatted(shard, from));
     }
   }

@@ -201,7 +201,7 @@ public final class ReadinessCheck {
     boolean hasSource =
         state == ReplicaState.INITIALIZING
             || entry
-                .holders(shard, ReplicaState::mayBeSource)
+                .holders(shard, ReplicaState::isActive)
                 .anyMatch(peer -> peers.allows(PeerUse.HOLD, peer));
     return hasSource && health.mode() != PeerHealth.Mode.RECOVERY && peers.hasHealthyMajority()
         ? Wait.PENDING

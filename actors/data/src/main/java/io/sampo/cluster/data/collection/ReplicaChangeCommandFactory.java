@@ -93,7 +93,7 @@ final class ReplicaChangeCommandFactory {
     var source = from.getFirst();
     var sources =
         entry
-            .holders(source, ReplicaState::mayBeSource)
+            .holders(source, ReplicaState::isActive)
             .sorted(
                 Comparator.comparing((PeerId peer) -> !alive.test(peer))
                     .thenComparing(peer -> !peer.equals(target)))

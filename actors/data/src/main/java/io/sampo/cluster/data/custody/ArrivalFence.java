@@ -71,7 +71,6 @@ final class ArrivalFence {
     this.replicas = replicas;
     this.isSolePeer = isSolePeer;
     this.records = records;
-
     state = stored;
     Arrivals.changed(CatalogState.EMPTY, stored, self).forEach(id -> check(id, true));
   }

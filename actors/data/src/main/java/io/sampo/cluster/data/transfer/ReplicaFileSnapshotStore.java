@@ -95,7 +95,7 @@ public final class ReplicaFileSnapshotStore {
         .find(id)
         .filter(replica ->
             transfer < FIRST_NON_TRANSFER_ID
-                ? replica.state().mayBeSource()
+                ? replica.state().isActive()
                 : isCurrentOrDamaged(replica))
         .map(replica -> FrozenReplica.freeze(id, replica, place(transfer)))
         .orElseThrow(() ->

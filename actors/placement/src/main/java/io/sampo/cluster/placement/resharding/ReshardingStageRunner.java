@@ -306,7 +306,6 @@ final class ReshardingStageRunner {
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
     var id = entry.replica(shard);
     var sender = sender(shard);
-
     return port.awaitCatalogOn(sender, id, since())
         .thenCompose(_ ->
             each(
