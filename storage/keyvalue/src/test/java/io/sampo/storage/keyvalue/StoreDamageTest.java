@@ -331,14 +331,15 @@ class StoreDamageTest {
   /** Adds a record to the manifest that replaces a table of level 0, and returns the new table. */
   private static Path logCompaction(Path table, int output) throws IOException {
     var name = table.getFileName().toString().split("\\.", 2);
-    var record = LevelDbCoding.wrap(new byte[34]).position(Integer.BYTES).putShort((short) 27);
+    var bytes = new byte[34];
+    var record = LevelDbCoding.wrap(bytes).position(Integer.BYTES).putShort((short) 27);
     record.put((byte) 1); // a whole record
     record.put(new byte[] {6, 0, Byte.parseByte(name[0])});
     record.put(new byte[] {7, 1, (byte) output, 1});
     var key = new byte[] {9, 0, 1, 0, 0, 0, 0, 0, 0, 0};
-    record.put(key).put(key).putInt(0, LevelDbCoding.checksum(record.array(), 6, 28));
+    record.put(key).put(key).putInt(0, LevelDbCoding.checksum(bytes, 6, 28));
     var manifest = find(table.resolveSibling(""), "MANIFEST-\\d+");
-    Files.write(manifest, record.array(), StandardOpenOption.APPEND);
+    Files.write(manifest, bytes, StandardOpenOption.APPEND);
     return table.resolveSibling("0000" + output + "." + name[1]);
   }
 }
