@@ -84,9 +84,8 @@ final class Diagnosis {
           about(
               member,
               Cause.DISK_FAILED,
-              "cannot write to its disk, which is read-only or failing"
-                  + error.map(text -> ": " + text).orElse(""),
-              "Check the kernel's log, and remount, repair or replace its volume");
+              "cannot write to its disk" + error.map(text -> ": " + text).orElse(""),
+              "Raise any limit that the error names, or else check the kernel's log, and remount, repair or replace its volume");
     };
   }
 
