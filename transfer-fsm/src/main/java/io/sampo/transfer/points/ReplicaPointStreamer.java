@@ -230,7 +230,6 @@ public final class ReplicaPointStreamer {
             }
             var last = page.getLast().id();
             inFlight.add(new Page(last, sink.take(page)));
-
             return taken(begun, yields ? 0 : Math.ceilDiv(MAX_PAGES_IN_FLIGHT - 1, parts))
                 .thenCompose(_ -> rest(startNanos))
                 .thenCompose(_ -> copy(begun, last));

@@ -45,14 +45,16 @@ record StoreFolder(Disk disk, Path path) {
     }
   }
 
-  /** Deletes a database, in such a way that a crash leaves all of it or nothing. */
-  void discard(Path database) {
+  /** Deletes the database of either library, so that a crash leaves all of it or nothing. */
+  void discardDatabase() {
     var discarded = path.resolve("discarded");
     disk.delete(discarded);
-    if (disk.exists(database)) {
-      ImmutableFileOperations.rename(database, discarded);
-      disk.forceFolder(path);
-      disk.delete(discarded);
+    for (boolean isNative : new boolean[] {true, false}) {
+      if (disk.exists(databaseOf(isNative))) {
+        ImmutableFileOperations.rename(databaseOf(isNative), discarded);
+        disk.forceFolder(path);
+        disk.delete(discarded);
+      }
     }
   }
 

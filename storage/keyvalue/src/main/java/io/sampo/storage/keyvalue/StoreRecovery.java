@@ -113,7 +113,7 @@ record StoreRecovery(
     }
   }
 
-  /** Deletes the old database first, because space may be short. */
+  /** Keeps the old database as a second copy meanwhile, unless space is short. */
   private Database rebuild(BatchStamp last, boolean isNative) {
     var disk = folder.disk();
     var mirror = new StoreCopy(folder.mirror());
@@ -124,10 +124,12 @@ record StoreRecovery(
     disk.createFolder(unfinished);
     disk.list(unfinished).forEach(name -> disk.delete(unfinished.resolve(name)));
     disk.delete(folder.path().resolve("java.new")); // an earlier release's unfinished conversion
-    folder.discard(folder.databaseOf(true));
-    folder.discard(folder.databaseOf(false));
+    if (!space.allowsNativeOpening(mirror.checksums().sizeBytes())) {
+      folder.discardDatabase();
+    }
     space.requireForOpening(mirror.checksums().sizeBytes());
     Database.build(disk, unfinished, isNative, mirror);
+    folder.discardDatabase();
     ImmutableFileOperations.publish(unfinished, folder.databaseOf(isNative));
     return Database.open(folder.database(), last);
   }

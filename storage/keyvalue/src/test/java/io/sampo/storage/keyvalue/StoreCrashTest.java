@@ -174,6 +174,31 @@ class StoreCrashTest {
 
   @ParameterizedTest
   @MethodSource(LIBRARIES)
+  void aFailedRebuildLeavesTwoCopies(boolean isNative) throws IOException {
+    var behind = temp.resolve("behind");
+    try (var store = stores.open(folder(), isNative)) {
+      write(store, 0, 2);
+      copy(folder(), behind);
+      write(store, 2, 3);
+    }
+    Files.write(behind.resolve("mirror"), Files.readAllBytes(folder().resolve("mirror")));
+    var disk =
+        watchedDisk((method, path) -> {
+          if (method.equals("open") && path.startsWith(behind.resolve("unfinished"))) {
+            throw StorageException.of(path, new IOException("Too many open files"));
+          }
+        });
+    assertThatThrownBy(() -> stores.open(disk, behind, isNative)).hasMessageContaining("Too many");
+
+    Files.writeString(behind.resolve("mirror"), "damaged");
+
+    try (var store = stores.open(behind, isNative)) {
+      assertThat(count(store)).isEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(LIBRARIES)
   void aDatabaseThatAnEarlierReleaseFailedToCreateIsReplaced(boolean isNative) throws IOException {
     var database = Files.createDirectories(folder().resolve("native"));
     Files.writeString(database.resolve("CURRENT"), "MANIFEST-000001\n");
